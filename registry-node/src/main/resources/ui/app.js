@@ -20,11 +20,19 @@ onChange(() => {
   }
 });
 
+/** Returns true if a route differs from the current one only in the tab. The top of the page and the focus then stay as they are. */
+function isOtherTab({tab, namespace, service}) {
+  const {route} = state;
+  return Boolean(tab && route.tab) && namespace === route.namespace && service === route.service;
+}
+
 function navigate() {
-  state.route = parseRoute(location.hash);
-  resetPage();
-  const {instanceId, service, host, page} = state.route;
-  document.title = [instanceId, service, host, page, 'Service registry'].filter(Boolean).join(' · ');
+  const route = parseRoute(location.hash);
+  const keepResources = isOtherTab(route);
+  state.route = route;
+  resetPage(keepResources);
+  const {instanceId, service, host, page, tab} = route;
+  document.title = [instanceId, service, host, tab ?? page, 'Service registry'].filter(Boolean).join(' · ');
   watchRoute(refresh);
   refresh();
   changed();
@@ -33,7 +41,7 @@ function navigate() {
 
 const signInError = await startSignIn();
 window.addEventListener('hashchange', () => {
-  focusPending = true;
+  focusPending = !isOtherTab(parseRoute(location.hash));
   navigate();
 });
 app.replaceChildren();

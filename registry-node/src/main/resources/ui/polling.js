@@ -43,6 +43,7 @@ export function startPolling() {
   poll('holds', 3_000, holdsPath, loadHolds);
   poll('explanation', 3_000, explanationPath, path => loadIfSupported(path, {causes: []}));
   poll('consumers', 5_000, consumersPath);
+  poll('calls', 5_000, callsPath, path => loadIfSupported(path, {unsupported: true}));
   poll('consumerHosts', 30_000, consumerHostsPath);
   poll('hosts', 3_000, ({page}) => page === 'hosts' && catalogQuery('hosts', {q: state.filter.text.trim(), unhealthy: state.filter.unhealthy}));
   poll('search', 3_000, searchPath);
@@ -81,8 +82,9 @@ export function lockListPath(list) {
 }
 
 /** Returns the request path for the stored history of all namespaces or of the current service or instance, or false if the page shows none. */
-export function changeHistoryPath({page, namespace, service, instanceId = ''}) {
-  if ((service === undefined ? page !== 'history' : homeOf(namespace)) || !mayReadHistory(service)) {
+export function changeHistoryPath({page, namespace, service, instanceId = '', tab}) {
+  const isShown = page === 'service' ? tab === 'history' || hasNoInstances(service) : page === 'history' || page === 'instance';
+  if (!isShown || (service !== undefined && homeOf(namespace)) || !mayReadHistory(service)) {
     return false;
   }
   const {zone, from, until, historyPages} = state.filter;
@@ -93,6 +95,11 @@ export function changeHistoryPath({page, namespace, service, instanceId = ''}) {
   const times = {min_at_unix_millis: parseDateTime(from), max_at_unix_millis: until ? parseDateTime(until) + 59_999 : 0}; // includes the last minute
   const [name, inNamespace = ''] = service === undefined ? state.filter.service.trim().split('/').reverse() : [service, namespace];
   return `/v1/history?${new URLSearchParams({...query, ...times, namespace: inNamespace, service: name, zone: zone.trim()})}`;
+}
+
+/** Returns true if the service is known to have no instances. Its page then says how the last one was removed. */
+function hasNoInstances(service) {
+  return state.catalog !== null && !state.catalog.services.has(service);
 }
 
 function showsCluster({page}) {
@@ -113,7 +120,7 @@ function servicesPath(route) {
 
 function removalsPath(route) {
   const {namespace, service} = route;
-  return showsInstances(route, 'service') && `/v1/ui/removals?${new URLSearchParams({namespace, service})}`;
+  return showsInstances(route, 'service') && hasNoInstances(service) && `/v1/ui/removals?${new URLSearchParams({namespace, service})}`;
 }
 
 export function lossesPath(route) {
@@ -138,14 +145,18 @@ export function explanationPath(route) {
       && `${servicePath(namespace, service)}/explanation?${new URLSearchParams({instance_id: instanceId, 'read.consistency': 'local'})}`;
 }
 
-export function consumersPath({page, namespace, params, service = params.service}) {
-  return ((page === 'service' && !homeOf(namespace)) || (page === 'mirror' && service)) && mayReadHistory(service)
+export function callsPath({namespace, service, tab}) {
+  return tab === 'dependencies' && !homeOf(namespace) && mayReadHistory(service) && `/v1/ui/calls?${new URLSearchParams({namespace, service})}`;
+}
+
+function consumersPath({page, namespace, params, tab, service = params.service}) {
+  return ((tab === 'dependencies' && !homeOf(namespace)) || (page === 'mirror' && service)) && mayReadHistory(service)
       && `${servicePath(namespace, service)}/consumers?page_size=${Math.min(state.rows, MAX_RESULTS)}`;
 }
 
-function consumerHostsPath() {
+function consumerHostsPath(route) {
   const addresses = [...new Set(resource('consumers').value?.consumers.map(each => each.address))].filter(Boolean).slice(0, MAX_CONSUMER_HOSTS);
-  return addresses.length > 0 && catalogQuery('hosts', {names: addresses.sort().join(' ')});
+  return consumersPath(route) && addresses.length > 0 && catalogQuery('hosts', {names: addresses.sort().join(' ')});
 }
 
 /** Returns the keys of the first unavailable services as JSON, which takes the place of a request path. */
@@ -322,8 +333,8 @@ async function loadKeys(path) {
 }
 
 async function loadLeases() {
-  const {page, namespace, service, instanceId} = state.route;
-  if (service === undefined || missingPermission('DISCOVER', service)) {
+  const {page, namespace, service, instanceId, tab} = state.route;
+  if ((page !== 'instance' && tab !== 'instances') || missingPermission('DISCOVER', service)) {
     return false;
   }
   const path = page === 'instance'

@@ -1,13 +1,19 @@
-// Parses and builds the URL fragments of the UI, such as #/services/default/payments/p1 and #/events/default?service=payments.
+// Parses and builds the URL fragments of the UI, such as #/services/default/payments/p1 and #/services/default/payments?tab=history.
 
 const TOP_LEVEL_PAGES = ['overview', 'cluster', 'services', 'hosts', 'search', 'overrides', 'locks', 'sessions', 'keys', 'federation', 'events', 'history', 'losses',
   'tokens'];
+
+/** The tabs of a service's page, with their titles. The query names the tab, because a further path segment names an instance. */
+export const SERVICE_TABS = new Map([['instances', 'Instances'], ['traffic', 'Traffic'], ['dependencies', 'Dependencies'], ['history', 'History']]);
 
 /** Parses a URL fragment. The page is "notFound" if the fragment is invalid. */
 export function parseRoute(hash) {
   const [path, ...query] = hash.split('?');
   const params = Object.fromEntries(new URLSearchParams(query.join('?')));
   const route = {...parsePath(path), params};
+  if (route.page === 'service') {
+    return {...route, tab: SERVICE_TABS.has(params.tab) ? params.tab : 'instances'};
+  }
   if (route.page === 'federation' && params.cluster) {
     return {...route, page: 'mirror'};
   }
@@ -38,8 +44,14 @@ export function toWith(params, ...segments) {
   return `${to(...segments)}?${new URLSearchParams(params)}`;
 }
 
-/** Returns the current URL fragment with its query parameters replaced. */
+/** Returns the URL fragment of a tab of a service's page. */
+export function toTab({namespace, service}, tab) {
+  return tab === 'instances' ? to('services', namespace, service) : toWith({tab}, 'services', namespace, service);
+}
+
+/** Returns the current URL fragment with its query parameters replaced, except the tab. */
 export function currentWith(params) {
-  const query = String(new URLSearchParams(params));
+  const {tab} = parseRoute(location.hash).params;
+  const query = String(new URLSearchParams(tab ? {...params, tab} : params));
   return (location.hash.split('?')[0] || '#/') + (query === '' ? '' : `?${query}`);
 }

@@ -114,10 +114,12 @@ export function homeOf(namespace) {
 }
 
 /** Clears the state that belongs to the previous page, and applies the filter in the URL of the current one. */
-export function resetPage() {
+export function resetPage(keepResources) {
   const {service = '', instance = '', zone = '', q: text = ''} = state.route.params;
   Object.assign(state, {filter: {...EMPTY_FILTER, service, instance, zone, text}, rows: PAGE_ROWS, dialog: null, signIn: null, newToken: null, history: null, toast: ''});
-  state.resources = {namespaces: state.resources.namespaces, remotes: state.resources.remotes};
+  const {namespaces, remotes: remoteClusters} = state.resources;
+  // The history depends on the filter.
+  state.resources = keepResources ? {...state.resources, changeHistory: undefined} : {namespaces, remotes: remoteClusters};
 }
 
 /** Clears all data that was loaded with the previous token. The members are kept, because failover needs their addresses. */

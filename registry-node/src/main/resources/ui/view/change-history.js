@@ -22,7 +22,12 @@ export function historySection() {
   if (state.catalog === null && mayDiscover()) {
     return null; // the instances above would move the section when they arrive
   }
-  return section('History', '', mayReadHistory(state.route.service) ? [el.div({class: 'tools'}, filters()), changes()] : historyDeniedNote('history'));
+  return section('History', '', filteredHistory());
+}
+
+/** Returns the history of the current service or instance below its filters, which `control` follows. */
+export function filteredHistory(control) {
+  return mayReadHistory(state.route.service) ? [el.div({class: 'tools'}, filters(), control), changes()] : [historyDeniedNote('history'), el.p({class: 'more'}, control)];
 }
 
 function filters() {

@@ -2,7 +2,7 @@
 import {el} from '../dom.js';
 import {dateTime, duration, isWebAddress, number, plural, reason, status} from '../format.js';
 import {isEnforced} from '../permissions.js';
-import {currentWith, to} from '../route.js';
+import {currentWith, to, toTab} from '../route.js';
 import {PAGE_ROWS, changed, originOf, registryNow, remotes, resource, state, wallNow} from '../state.js';
 
 /** The [tone, icon, tooltip] of each instance, check and mirror status. The icon distinguishes them without relying on color. */
@@ -164,8 +164,8 @@ export function serviceName({namespace, service}) {
   return namespace === 'default' ? service : `${namespace}/${service}`;
 }
 
-export function serviceLink(key) {
-  return el.a({href: to('services', key.namespace, key.service)}, serviceName(key));
+export function serviceLink(key, tab = 'instances') {
+  return el.a({href: toTab(key, tab)}, serviceName(key));
 }
 
 export function section(title, note, ...children) {

@@ -1,6 +1,6 @@
 // Names the consumers of a service in one line, for dialogs and lists.
 import {el} from '../dom.js';
-import {to} from '../route.js';
+import {toTab} from '../route.js';
 
 /** Maximum number of consumers that a summary names. */
 const MAX_NAMED = 5;
@@ -8,7 +8,7 @@ const MAX_NAMED = 5;
 /** Summarizes the consumers of a service. `loaded` is the result of `loadConsumerNames`, or null while that runs. */
 export function consumerNames(loaded, {namespace, service}) {
   const {names, incomplete} = loaded?.get(`${namespace}/${service}`) ?? {};
-  const link = text => el.a({href: to('services', namespace, service), target: '_blank'}, text);
+  const link = text => el.a({href: toTab({namespace, service}, 'dependencies'), target: '_blank'}, text);
   if (names === undefined) {
     return loaded === null ? 'loading…' : link('see the service');
   }

@@ -44,7 +44,7 @@ export function wideOverrides(instances) {
 
 export function overrideNotice(override) {
   if (override.from_share) {
-    return el.p({class: 'notice accent'}, el.b(null, 'A share leaves this instance 0% of the calls. '), 'Change it on the page of the service.');
+    return el.p({class: 'notice accent'}, el.b(null, 'A share leaves this instance 0% of the calls. '), 'Change it on the Traffic tab of the service.');
   }
   const {owner, reason, expires_at_millis: expires} = override;
   const group = isWide(override) && groupOf(override);

@@ -24,6 +24,12 @@ export function explanationSection() {
       value.omitted_causes > 0 && el.p({class: 'dim note'}, `Further causes that are not listed: ${number(value.omitted_causes)}`));
 }
 
+/** Returns the heading of the causes, or '' if there are none. */
+export function explanationTitle() {
+  const {path, value} = resource('explanation');
+  return path === explanationPath(state.route) && value?.causes.length > 0 ? title(value) : '';
+}
+
 function title({causes, matching, affected_instances: affected}) {
   const subject = state.route.page === 'instance' ? 'this instance' : `${number(affected)} of ${plural(matching, 'instance')}`;
   return `Why ${subject} ${affected === 1 ? 'gets' : 'get'} ${causes.some(each => kindOf(each) === 'WEIGHT') ? 'few or no' : 'no'} calls`;

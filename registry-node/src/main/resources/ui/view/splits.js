@@ -29,7 +29,7 @@ export function splitsView({splits, omittedSplits}) {
 export function exceededSharesSection({services, total}) {
   const describe = each => el.div(null, el.span({class: 'mono'}, groupName(each)), ' gets ', el.b(null, percent(each.percent)), ` instead of ${each.target_percent}%`);
   const row = each => el.tr({key: serviceName(each)},
-      el.th({scope: 'row', class: 'name'}, serviceLink(each)),
+      el.th({scope: 'row', class: 'name'}, serviceLink(each, 'traffic')),
       el.td({class: 'name'}, each.groups.length > 0 ? each.groups.map(describe) : el.span({class: 'dim'}, 'Seeing the shares requires OPERATE')));
   return total === 0 ? null : section('Exceeded shares', `${number(total)} · usually because the other instances are drained or have failed`,
       collapsible('Exceeded shares', ['Service', 'Calls'], services, row, moreResults(services.length < total, 'services')));

@@ -3,7 +3,7 @@ import {el} from '../dom.js';
 import {number} from '../format.js';
 import {cannotOperate, toGroup} from '../groups.js';
 import {weightOverridesPath} from '../polling.js';
-import {to} from '../route.js';
+import {toTab} from '../route.js';
 import {warmupPercent} from '../shares.js';
 import {resource, state} from '../state.js';
 import {actionButton, badge, dash, moreButton, table, visibleRows} from './components.js';
@@ -15,14 +15,20 @@ const COLUMNS = ['Applies to', {text: 'Share or weight', class: 'right'}, {text:
 
 /** Returns the effective weight of an instance, as a button that overrides it. */
 export function weightButton(instance) {
-  const {spec: {key, weight}, declared_weight: declared} = instance;
+  const {key, weight} = instance.spec;
+  return weightText(instance, actionButton(number(weight), {label: `Weight of ${key.instance_id}: ${weight}`, denied: cannotOperate(key)},
+      () => openDialog('weight', {...weightValues(key), weight: String(weight)})));
+}
+
+/** Returns the effective weight of an instance, after its warm-up and its declared weight if these differ from it. */
+export function weightText(instance, effective = number(instance.spec.weight)) {
+  const {declared_weight: declared} = instance;
   const percent = warmupPercent(instance);
   return [
     percent < 100 ? badge(`warm-up ${percent}%`, 'accent', 'Balancers use this part of the weight.') : null,
     declared ? el.span({class: 'dim declared', title: `An override replaces the declared weight of ${number(declared)}.`}, `${number(declared)} →`) : null,
     ' ',
-    actionButton(number(weight), {label: `Weight of ${key.instance_id}: ${weight}`, denied: cannotOperate(key)},
-        () => openDialog('weight', {...weightValues(key), weight: String(weight)})),
+    effective,
   ];
 }
 
@@ -52,7 +58,7 @@ function row(override) {
   const name = weightScopeName(override);
   const open = form => () => openDialog(form, weightValues(override));
   return el.tr({key: name},
-      el.th({scope: 'row', class: 'name'}, el.a({href: to('services', override.namespace, override.service)}, name)),
+      el.th({scope: 'row', class: 'name'}, el.a({href: toTab(override, 'traffic')}, name)),
       el.td({class: 'number right'}, isShare ? `${override.share_percent}%` : `weight ${number(override.weight)}`),
       el.td({class: 'clip', title: override.reason}, override.reason || dash()),
       el.td({class: 'short', title: override.owner}, override.owner || dash()),

@@ -111,7 +111,7 @@ class PermissionsInABrowser {
         go(page, "services/other");
         assertThat(page.locator(".denied")).containsText("DISCOVER on the services of namespace other");
         go(page, "overrides");
-        assertThat(page.locator(".denied")).containsText("OPERATE");
+        assertThat(page.locator("main")).containsText("Read-only: token:reader lacks OPERATE");
         Chromium.saveScreenshots(page, "denied");
         go(page, "tokens");
         assertThat(page.locator(".denied")).containsText("requires the ADMIN permission");
@@ -120,8 +120,9 @@ class PermissionsInABrowser {
         assertThat(page.locator(TBODY)).containsText("payments");
         go(page, "events");
         assertThat(page.locator(TBODY)).containsText("payments");
-        go(page, "services/default/payments");
+        go(page, "services/default/payments?tab=dependencies");
         assertThat(page.locator("main")).containsText("To see the consumers, token:reader needs");
+        UiLocators.openTab(page, "Instances");
         assertThat(page.getByLabel("Drain i1")).isDisabled();
         assertThat(page.getByLabel("Drain i1")).hasAttribute("title", "token:reader lacks OPERATE on default/payments");
         Chromium.saveScreenshots(page, "denied-change");

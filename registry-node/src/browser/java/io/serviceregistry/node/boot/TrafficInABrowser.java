@@ -2,6 +2,7 @@ package io.serviceregistry.node.boot;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.serviceregistry.node.boot.UiLocators.exactly;
+import static io.serviceregistry.node.boot.UiLocators.openTab;
 import static io.serviceregistry.node.boot.UiLocators.row;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -60,7 +61,7 @@ class TrafficInABrowser {
         String version = "2 (bêta), <b>";
         register("canary", "pay", "old", "a", "1");
         register("canary", "pay", "new", "a", version);
-        Page page = open("services/canary/pay");
+        Page page = open("services/canary/pay?tab=traffic");
         Locator canary = page.locator("[aria-label=Rollout] tbody tr").last();
         canary.getByText("Set share…").click();
         page.getByLabel("Share of the calls").fill("5,0 %");
@@ -72,10 +73,12 @@ class TrafficInABrowser {
         canary.getByText("Set share…").click();
         page.getByLabel("Share of the calls").fill("100");
         submit(page);
+        openTab(page, "Instances");
         assertThat(row(page, "old")).containsText("DRAININGby share");
         assertThat(page.getByLabel("Undrain old")).hasCount(0);
         assertSameNote(before, override("weight-overrides", "canary"));
 
+        openTab(page, "Traffic");
         canary.getByText("Stop calls…").click();
         assertThat(effect(page)).containsText(version + "\"100.0%0.0%0%version=10.0%100.0%");
         submit(page);
@@ -124,6 +127,9 @@ class TrafficInABrowser {
         send("POST", "/v1/overrides:drain", """
                 {"group": {"namespace": "why", "zone": "lower"}, "owner": "ana", "reason": "power work"}""");
         Page page = open("services/why/pay");
+        page.getByLabel("Summary")
+                .getByText("Why 1 of 2 instances gets no calls")
+                .click();
         Locator causes = page.getByLabel("Causes");
         String clearShare = "registryctl weight clear pay -n why --selector 'version=2'";
 
@@ -232,12 +238,21 @@ class TrafficInABrowser {
         send("PUT", instances("widths", "pay") + "/p2/override", "{\"status\": \"out_of_service\"}");
         Page page = open("services/widths/pay");
         assertThat(page.getByLabel("Undrain p2")).isVisible();
+        assertFitsEveryWidth(page, "Instances");
+        openTab(page, "Traffic");
+        assertFitsEveryWidth(page, "Rollout");
+        openTab(page, "History");
+        assertFitsEveryWidth(page, "History");
+    }
+
+    private static void assertFitsEveryWidth(Page page, String table) {
+        assertThat(page.getByLabel(table, exactly())).isVisible();
         for (int width : List.of(390, 768, 900, 1200, 1280, 1366)) {
             page.setViewportSize(width, 900);
             assertThat((List<?>) page.evaluate("""
-                    [...document.querySelectorAll('html, .name, .scroll:has([aria-label=Instances], [aria-label=Rollout])')]
+                    [...document.querySelectorAll('html, .name, .scroll')]
                         .filter(each => each.scrollWidth > each.clientWidth).map(each => `${each.className}: ${each.scrollWidth}`)"""))
-                    .as("cut off at %d px", width)
+                    .as("%s cut off at %d px", table, width)
                     .isEmpty();
         }
     }
@@ -255,14 +270,19 @@ class TrafficInABrowser {
             awaitLevel(old, FeatureLevel.WEIGHTS);
             register("default", "pay", "p1", "a", "1");
             register("default", "pay", "p2", "b", "2");
-            Page page = open("services/default/pay");
+            Page page = open("services/default/pay?tab=traffic");
             assertThat(page.getByLabel("Stop calls to version=2")).hasAttribute("title", Pattern.compile("level 12"));
+            openTab(page, "Instances");
+            UiLocators.follow(page, "p1");
             page.getByLabel("Weight of p1").click();
             submitForAnHour(page);
+            UiLocators.follow(page, "pay");
+            openTab(page, "Traffic");
             JsonNode before = override("weight-overrides", "default");
             page.getByLabel("Edit the weight").click();
             page.getByLabel("Weight", exactly()).fill("300");
             submit(page);
+            openTab(page, "Instances");
             assertThat(row(page, "p1")).containsText("75.0%");
             assertSameNote(before, override("weight-overrides", "default"));
 

@@ -20,6 +20,13 @@ final class UiLocators {
         assertThat(page.locator("h1")).hasText(name);
     }
 
+    /** Opens a tab of a service's page, and waits until it is shown. */
+    static void openTab(Page page, String name) {
+        Locator tab = page.getByLabel("Tabs", exactly()).getByText(name);
+        tab.click();
+        assertThat(tab).hasAttribute("aria-current", "page");
+    }
+
     static void submit(Page page) {
         page.locator("dialog button[type=submit]").click();
     }
