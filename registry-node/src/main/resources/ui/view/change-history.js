@@ -68,7 +68,7 @@ function entryTable(entries) {
     return el.p({class: 'dim'}, `The history has no ${isFiltered() ? 'matching ' : ''}changes. Old ones may have been discarded.`);
   }
   const {page} = state.route;
-  const columns = ['Time', page === 'history' && 'Service', page !== 'instance' && 'Instance', 'Zone', 'Address', 'Change', 'Details', 'By', {text: 'Revision', class: 'right'}];
+  const columns = ['Time', page === 'history' && 'Service', page !== 'instance' && 'Instance', 'Zone', 'Address', 'Change', 'Details', 'By', {text: 'Revision', class: 'right optional'}];
   return table(columns.filter(Boolean), entries.map(row), {label: 'History'});
 }
 
@@ -78,14 +78,14 @@ function row(entry) {
   const key = {namespace, service, instance_id: entry.instance_id};
   return el.tr({key: `${entry.revision} ${namespace} ${service} ${entry.instance_id}`},
       el.td({class: 'number dim'}, when(entry)),
-      page === 'history' && el.td(null, serviceLink(key)),
-      page !== 'instance' && el.th({scope: 'row', class: 'short', title: entry.instance_id}, instanceLink(key)),
+      page === 'history' && el.td({class: 'name'}, serviceLink(key)),
+      page !== 'instance' && el.th({scope: 'row', class: 'name'}, instanceLink(key)),
       el.td(null, entry.zone || dash()),
-      el.td({class: 'short', title: entry.endpoint}, entry.endpoint ? endpointText(entry.endpoint) : dash()),
+      el.td({class: 'name'}, entry.endpoint ? endpointText(entry.endpoint) : dash()),
       el.td(null, badge(reason(entry.reason), TONES[kind(entry)])),
       el.td({class: 'wrap detail'}, HOLD_DETAILS.get(entry.detail) || entry.detail || DEFAULT_DETAILS[kind(entry)] || dash()),
-      el.td(null, entry.caller || 'the registry', el.span({class: 'dim'}, entry.address ? ` from ${entry.address}` : '')),
-      el.td({class: 'number right dim minor'}, number(entry.revision)));
+      el.td({class: 'actor'}, entry.caller || 'the registry', el.span({class: 'dim'}, entry.address ? ` from ${entry.address}` : '')),
+      el.td({class: 'number right dim optional'}, number(entry.revision)));
 }
 
 function pageButtons(nextToken) {
