@@ -12,13 +12,27 @@ export function isSigningIn() {
   return state.authError !== null || state.signIn !== null || isResuming();
 }
 
+/** Returns true if the node has accepted the token, but no grant applies to its user. */
+function lacksGrant() {
+  return token() !== null && state.authError?.reason === 'PERMISSION_DENIED';
+}
+
+/** Says why the node denies every request. */
+export function signInStatus() {
+  if (token() === null) {
+    return 'Not signed in';
+  }
+  return lacksGrant() ? 'No access' : 'Token rejected';
+}
+
 export function signInPage() {
   if (isResuming()) {
     return el.p({key: 'resuming', class: 'loading'}, 'Signing in…');
   }
   const error = state.signIn?.error || (token() !== null && state.authError?.text);
   return el.form({key: 'sign-in', class: 'card sign-in', onSubmit: submit},
-      el.h1({tabindex: -1}, 'Sign in'),
+      el.h1({tabindex: -1}, lacksGrant() ? 'No access' : 'Sign in'),
+      lacksGrant() && el.p(null, 'You are signed in, but have no permissions. Ask an administrator for a grant. This page opens as soon as you have one.'),
       isSecureContext ? null : el.p({class: 'notice warn'}, 'This connection does not use TLS, so others on the network can read the token.'),
       error ? el.p({class: 'notice bad', role: 'alert'}, error) : null,
       OIDC === null ? tokenFields() : [
@@ -77,7 +91,7 @@ export function signInButton() {
 export function userMenu() {
   if (token() !== null) {
     return el.p({class: 'caller'}, state.caller ? el.span({class: 'mono', title: callerName()}, credentials().user ?? callerName()) : null,
-        el.button({type: 'button', onClick: signOut}, state.authError === null || credentials().user ? 'Sign out' : 'Clear token'));
+        el.button({type: 'button', onClick: signOut}, state.authError === null || lacksGrant() || credentials().user ? 'Sign out' : 'Clear token'));
   }
   return (isEnforced() || OIDC !== null) && !isSigningIn() ? el.p({class: 'caller'}, el.span({class: 'mono'}, callerName()), signInButton()) : null;
 }

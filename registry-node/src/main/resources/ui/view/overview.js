@@ -1,6 +1,7 @@
 // The first page. It answers "is anything wrong?" for all namespaces, and also counts the instances that were removed.
 import {el} from '../dom.js';
 import {dateTime, number, plural, time} from '../format.js';
+import {hasFailures} from '../health.js';
 import {isEnforced, mayDiscover, mayOperate} from '../permissions.js';
 import {appliedOverridesPath} from '../polling.js';
 import {dataAge, isStale, outage} from '../quorum.js';
@@ -20,6 +21,13 @@ import {exceededSharesSection} from './splits.js';
 
 /** Maximum number of services, zones and mass expiries that the summary names. */
 const MAX_NAMED = 3;
+const HEADLINES = {
+  bad: 'Services are unavailable',
+  warn: 'Attention needed',
+  info: 'Some instances are not in service',
+  good: 'No problems found',
+  quiet: 'No problems found, but the data is incomplete',
+};
 const HEALTH_COLUMNS = [{text: 'Healthy', class: 'right'}, '', 'Status'];
 
 export function overviewPage() {
@@ -48,24 +56,24 @@ function content(overview) {
     zones(overview.zones),
     serviceList('Services that lost instances', 'in the last hour, largest share first', overview.with_losses, ['Lost in', 'Latest loss'], each =>
       [lostZones(each), el.td(null, pointInTime(each.lost_at_unix_millis))]),
-    withResource('unhealthy', 'unhealthy services', list =>
-      serviceList('Other unhealthy services', 'including warnings and maintenance', list, ['Last change'], each => [el.td(null, lastChange(each))])),
+    withResource('unhealthy', 'the affected services', list =>
+      serviceList('Other affected services', 'an instance is failing, drained or starting, or reports a warning', list, ['Last change'], each => [el.td(null, lastChange(each))])),
     overviewCharts(overview),
   ];
 }
 
 function summary(overview) {
   const found = findings(overview);
-  const isCertain = !overview.timed_out && !isStale() && outage() === null && !state.membersError && !resource('overview').error && !lossesNotRecorded();
-  const tone = ['bad', 'warn'].find(each => found.some(([other]) => other === each)) ?? (isCertain ? 'good' : 'quiet');
-  const headline = {bad: 'Services are unavailable', warn: 'Attention needed', good: 'No problems found', quiet: 'No problems found, but the data is incomplete'}[tone];
+  const isCertain = !overview.timed_out && !isStale() && outage() === null && !state.membersError && !lossesNotRecorded()
+      && ['overview', 'unhealthy', 'holds'].every(name => !resource(name).error);
+  const tone = ['bad', 'warn', 'info'].find(each => found.some(([other]) => other === each)) ?? (isCertain ? 'good' : 'quiet');
   return el.section({class: `card verdict ${tone}-text`, 'aria-label': 'Summary'},
-      el.h2(null, headline, el.span({class: 'heading-note dim'},
+      el.h2(null, HEADLINES[tone], el.span({class: 'heading-note dim'},
           `${number(overview.healthy)} of ${plural(overview.total, 'registered instance')} healthy in ${plural(overview.examined, 'service')}, `,
           overview.removed > 0 && `${number(overview.removed)} more lost and removed, `,
           isStale() || outage() ? dataAge().short : `as of ${time(new Date(overview.now_unix_millis))}`)),
       el.ul({class: 'plain'}, found.map(([style, ...text]) =>
-        el.li(null, el.span({class: `mark ${style}-text`, 'aria-hidden': 'true'}, {bad: '✕', warn: '▲', quiet: '○'}[style]), el.span(null, text)))));
+        el.li(null, el.span({class: `mark ${style}-text`, 'aria-hidden': 'true'}, {bad: '✕', warn: '▲', info: '◑', quiet: '○'}[style]), el.span(null, text)))));
 }
 
 /** Returns each problem as [tone, ...text], the most urgent first. */
@@ -73,6 +81,9 @@ function findings(overview) {
   const {unavailable, with_losses: withLosses, mass_expiries: massExpiries, lost, held_instances: held, statuses, history_starts_at_unix_millis: start} = overview;
   const failedZones = overview.zones.zones.filter(each => each.zone !== '' && each.healthy === 0 && each.lost > 0);
   const {EFFECTIVE_STATUS_DOWN: down, EFFECTIVE_STATUS_WARN: warn, EFFECTIVE_STATUS_LAPSED: expired, EFFECTIVE_STATUS_DRAINING: draining} = statuses;
+  const {EFFECTIVE_STATUS_OUT_OF_SERVICE: stopped, EFFECTIVE_STATUS_STARTING: starting} = statuses;
+  // The table of these services has its own request, so the counts above may be from a slightly different time.
+  const others = resource('unhealthy').value;
   const drained = unavailable.services.filter(each => each.cause === 'DRAINED');
   const failed = unavailable.services.filter(each => each.cause !== 'DRAINED');
   const exceeded = overview.exceeded_shares; // absent if the page reads from a node of an earlier release
@@ -93,15 +104,19 @@ function findings(overview) {
     down > 0 && ['warn', instances(down, 'down', 'down')],
     warn > 0 && ['warn', instances(warn, 'reporting a warning', 'warn')],
     ...nodeProblems().map(text => ['warn', el.a({href: to('cluster')}, 'Registry'), `: ${text}`]),
-    draining > 0 && ['quiet', instances(draining, 'draining', 'draining')],
+    draining > 0 && ['info', instances(draining, 'draining', 'draining')],
+    stopped > 0 && ['info', instances(stopped, 'out of service', 'out_of_service')],
+    starting > 0 && ['info', instances(starting, 'starting', 'starting')],
+    others?.total > 0 && [others.services.some(hasFailures) ? 'warn' : 'info', named('with an instance that is not up', others.services, others.total,
+        unavailable.total + withLosses.total > 0 ? 'other service' : 'service')],
     lossesNotRecorded() && ['quiet', lossesNotRecorded()],
     start > 0 && ['quiet', `The history is full, and has no losses from before ${dateTime(new Date(start))}`],
   ].filter(Boolean);
 }
 
-function named(condition, services, total) {
+function named(condition, services, total, noun = 'service') {
   return [
-    el.b(null, `${plural(total, 'service')} ${condition}: `),
+    el.b(null, `${plural(total, noun)} ${condition}: `),
     services.slice(0, MAX_NAMED).map((each, i) => [i > 0 ? ', ' : '', serviceLink(each)]),
     total > MAX_NAMED ? ` and ${number(total - MAX_NAMED)} more` : '',
   ];

@@ -7,7 +7,7 @@ import {dataAge, isStale, outage} from '../quorum.js';
 import {to} from '../route.js';
 import {changed, homeOf, originOf, state} from '../state.js';
 import {canFailOver} from '../watch.js';
-import {isSigningIn, signInPage, userMenu} from './access.js';
+import {isSigningIn, signInPage, signInStatus, userMenu} from './access.js';
 import {historyPage} from './change-history.js';
 import {clusterPage} from './cluster.js';
 import {empty} from './components.js';
@@ -115,7 +115,7 @@ function connectionStatus(problem) {
     return statusPill('unavailable', problem.label, dataAge().short);
   }
   if (state.authError !== null || phase === 'denied') {
-    return statusPill('', state.authError === null ? 'No permission to watch' : 'Not signed in', '');
+    return statusPill('', state.authError === null ? 'No permission to watch' : signInStatus(), '');
   }
   if (phase === 'foreign') {
     return statusPill('', 'Remote namespace', '');

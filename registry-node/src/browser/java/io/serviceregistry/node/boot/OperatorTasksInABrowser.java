@@ -132,7 +132,7 @@ class OperatorTasksInABrowser {
     @Test
     void listsUnhealthyServicesOfAllNamespacesAndDistinguishesWarnings() {
         Page page = chromium.open(nodes.http("n1") + "/ui/");
-        Locator unhealthy = page.getByLabel(Pattern.compile("^(Unavailable|Other unhealthy) services"))
+        Locator unhealthy = page.getByLabel(Pattern.compile("^(Unavailable|Other affected) services"))
                 .locator("tbody tr")
                 .filter(new Locator.FilterOptions().setHasNotText("charts/"));
         assertThat(unhealthy.locator("th")).hasText(new String[] {"staging/vault", "orders"});

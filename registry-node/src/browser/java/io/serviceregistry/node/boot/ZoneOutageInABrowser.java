@@ -176,7 +176,7 @@ class ZoneOutageInABrowser {
         assertThat(rows(page, "Zones")).containsText(new String[] {"eu-1c0 / 0", "eu-1a299 / 299", "eu-1b297 / 297"});
         assertThat(page.locator(".chart .legend").first()).containsText("301 still lost");
         assertThat(rows(page, "Unavailable services")).containsText("operator:billing at 127.0.0.1");
-        assertThat(rows(page, "Other unhealthy services")).hasCount(0);
+        assertThat(rows(page, "Other affected services")).hasCount(0);
         Chromium.saveScreenshots(page, "zone-outage");
 
         page.getByRole(AriaRole.BUTTON, named("UTC")).click();
@@ -219,6 +219,7 @@ class ZoneOutageInABrowser {
         follow(page, "ledger");
         assertThat(page.locator(".notice")).containsText("removed its last instance, in zone eu-1c");
         assertThat(rows(page, "Lost instances")).containsText(new String[] {MARKUP + "eu-1chttp://ledger.test:8080"});
+        UiLocators.openTab(page, "Dependencies");
         Locator consumers = rows(page, "Consumers");
         assertThat(consumers).containsText(new String[] {"checkoutsame addressanonymous127.0.0.1gRPCwatchingn3"});
         assertThat(consumers).containsText(new String[] {"operator:billing127.0.0.1REST"});
