@@ -4,8 +4,9 @@ import {state} from './state.js';
 /** The things that the rules of a verb name, if they are not services. */
 const SUBJECTS = {LOCK: 'locks and sessions', KV_READ: 'keys', KV_WRITE: 'keys'};
 
+/** Returns the verified user of a JWT, which may have hundreds of names, or otherwise the names of the caller. */
 export function callerName() {
-  return state.caller?.names.join(', ') || 'anonymous';
+  return state.caller?.user || state.caller?.names.join(', ') || 'anonymous';
 }
 
 /** Returns true if the cluster enforces access control. */

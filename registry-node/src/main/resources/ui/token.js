@@ -3,8 +3,8 @@
 const KEY = 'credentials';
 const SIGNED_OUT_KEY = 'signedOutAt';
 
-/** Half of a node's limit on the total size of request headers. */
-export const MAX_TOKEN_LENGTH = 8_192;
+/** Leaves room for the other headers within a node's limit of 32 KiB. */
+export const MAX_TOKEN_LENGTH = 30_000;
 
 /** Returns the stored token, or null if the user has not signed in. */
 export function token() {

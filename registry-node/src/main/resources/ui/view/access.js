@@ -90,7 +90,7 @@ export function signInButton() {
 /** Returns the user's name and the sign-in or sign-out button, or null if the cluster has no use for a sign-in. */
 export function userMenu() {
   if (token() !== null) {
-    return el.p({class: 'caller'}, state.caller ? el.span({class: 'mono', title: callerName()}, credentials().user ?? callerName()) : null,
+    return el.p({class: 'caller'}, state.caller ? el.span({class: 'mono', title: state.caller.names.join(', ')}, credentials().user ?? callerName()) : null,
         el.button({type: 'button', onClick: signOut}, state.authError === null || lacksGrant() || credentials().user ? 'Sign out' : 'Clear token'));
   }
   return (isEnforced() || OIDC !== null) && !isSigningIn() ? el.p({class: 'caller'}, el.span({class: 'mono'}, callerName()), signInButton()) : null;

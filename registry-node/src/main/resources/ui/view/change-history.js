@@ -51,7 +51,7 @@ function changes() {
 export function removalSentence(subject) {
   const last = isLoaded() && !isFiltered() && state.filter.historyPages.length === 0 ? resource('changeHistory').value?.entries[0] : undefined;
   return last && ['EXPIRED', 'DEREGISTERED'].includes(kind(last))
-      ? ` ${subject} was ${reason(last.reason)}${last.caller ? ` by ${last.caller}` : ''} (${when(last)}).`
+      ? ` ${subject} was ${reason(last.reason)}${actorOf(last) ? ` by ${actorOf(last)}` : ''} (${when(last)}).`
       : '';
 }
 
@@ -84,7 +84,8 @@ function row(entry) {
       el.td({class: 'name'}, entry.endpoint ? endpointText(entry.endpoint) : dash()),
       el.td(null, badge(reason(entry.reason), TONES[kind(entry)])),
       el.td({class: 'wrap detail'}, HOLD_DETAILS.get(entry.detail) || entry.detail || DEFAULT_DETAILS[kind(entry)] || dash()),
-      el.td({class: 'actor'}, entry.caller || 'the registry', el.span({class: 'dim'}, entry.address ? ` from ${entry.address}` : '')),
+      el.td({class: 'actor', title: entry.user ? `Authorized as ${entry.caller}` : undefined},
+          actorOf(entry) || 'the registry', el.span({class: 'dim'}, entry.address ? ` from ${entry.address}` : '')),
       el.td({class: 'number right dim optional'}, number(entry.revision)));
 }
 
@@ -103,6 +104,11 @@ function pageButtons(nextToken) {
   return pages.length > 0 || nextToken ? el.p({class: 'more actions'},
       pages.length > 0 ? button('Newer changes', pages.slice(0, -1)) : null,
       nextToken ? button('Older changes', [...pages, nextToken]) : null) : null;
+}
+
+/** Returns the verified user of a JWT, or otherwise the names of the caller. */
+function actorOf({user, caller}) {
+  return user || caller;
 }
 
 function kind(entry) {

@@ -46,11 +46,12 @@ export function overrideNotice(override) {
   if (override.from_share) {
     return el.p({class: 'notice accent'}, el.b(null, 'A share leaves this instance 0% of the calls. '), 'Change it on the Traffic tab of the service.');
   }
-  const {owner, reason, expires_at_millis: expires} = override;
+  const {owner, set_by: setBy, reason, expires_at_millis: expires} = override;
   const group = isWide(override) && groupOf(override);
   return el.div({class: 'notice accent'},
-      el.p(null, el.b(null, `Status overridden to ${status(override.status)}${group ? ` for ${fullNameOf(group)}` : ''}`), owner && ` by ${owner}`,
-          reason && `: ${reason}`, el.span({class: 'dim'}, expires === '0' ? ' (no expiry)' : ` (expires ${expiryText(expires)})`)),
+      el.p(null, el.b(null, `Status overridden to ${status(override.status)}${group ? ` for ${fullNameOf(group)}` : ''}`), setBy && ` by ${setBy}`,
+          reason && `: ${reason}`,
+          el.span({class: 'dim'}, ` (${owner ? `owner: ${owner}, ` : ''}${expires === '0' ? 'no expiry' : `expires ${expiryText(expires)}`})`)),
       group && undrainButton(group));
 }
 

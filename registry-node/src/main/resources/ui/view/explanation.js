@@ -38,7 +38,8 @@ function title({causes, matching, affected_instances: affected}) {
 function causeItem(cause) {
   const facts = [
     ['Instances', state.route.page === 'service' && instances(cause)],
-    ['Set by', cause.owner],
+    ['Set by', cause.set_by],
+    ['Owner', cause.owner],
     [kindOf(cause) === 'CHECK' ? 'Output' : 'Reason', cause.reason],
     ['Ends', cause.expires_at_millis !== '0' && expiryText(cause.expires_at_millis)],
     ['Remedy', [cause.remedy, cause.commands.slice(0, MAX_LISTED).map(command => el.pre(null, command))]],

@@ -4,7 +4,7 @@ import {el} from '../dom.js';
 import {duration} from '../format.js';
 import {registryNow, state} from '../state.js';
 import {credentials} from '../token.js';
-import {field, selectField} from './components.js';
+import {dash, field, selectField} from './components.js';
 
 const EXPIRIES = [['0', 'Never'], ['900000', 'In 15 minutes'], ['3600000', 'In 1 hour'], ['14400000', 'In 4 hours'], ['28800000', 'In 8 hours'],
   ['86400000', 'In 24 hours']];
@@ -22,6 +22,11 @@ export function noteFields({reason = '', owner, expires = '', expiresAt}, byDefa
         field('Owner', el.input({name: 'owner', maxlength: 128, defaultValue: owner ?? (state.owner || credentials()?.user || ''), autocomplete: 'off'})),
         selectField('Expires', 'expires', [['', expiresAt ? `Keep: ${expiryText(expiresAt)}` : `Default: ${byDefault}`], ...EXPIRIES], expires)),
   ];
+}
+
+/** Returns the table cells of the caller that the node verified, and of the owner, which is free text. */
+export function authorCells({set_by: setBy, owner}) {
+  return [setBy, owner].map(name => el.td({class: 'actor'}, name || dash()));
 }
 
 export function expiryText(expiresAt) {

@@ -11,7 +11,7 @@ import {actionButton, badge, collapsible, dash, empty, instanceLink, moreButton,
   withResource} from './components.js';
 import {openDialog} from './dialog.js';
 import {drainButton, isWide, undrainButton} from './drains.js';
-import {expiryText} from './note-fields.js';
+import {authorCells, expiryText} from './note-fields.js';
 import {weightOverridesSection} from './weights.js';
 
 const COUNT_COLUMN = {text: 'Instances', class: 'right', by: override => override.instances};
@@ -20,6 +20,7 @@ const COLUMNS = [
   {text: 'Status', by: override => override.status},
   COUNT_COLUMN,
   {text: 'Reason', class: 'clip', by: override => override.reason},
+  {text: 'Set by', by: override => override.set_by},
   {text: 'Owner', by: override => override.owner},
   {text: 'Expires', by: override => Number(override.expires_at_millis) || undefined},
   '',
@@ -63,7 +64,7 @@ function list() {
 }
 
 function row(override) {
-  const {status, reason, owner, except_services: excepted = []} = override;
+  const {status, reason, except_services: excepted = []} = override;
   const group = groupOf(override);
   const isOneNamespace = state.route.page === 'overrides';
   const count = missingPermission('DISCOVER', group.service ?? '*', group.namespace) && override.instances === 0 ? undefined : override.instances;
@@ -73,7 +74,7 @@ function row(override) {
       el.td(null, statusChip(status)),
       isOneNamespace && el.td({class: `number right ${count === 0 ? 'warn-text' : ''}`}, count === undefined ? dash() : count === 0 ? 'none' : number(count)),
       el.td({class: 'clip', title: reason}, reason || dash()),
-      el.td({class: 'short', title: owner}, owner || dash()),
+      authorCells(override),
       el.td({class: 'number'}, expiryText(override.expires_at_millis)),
       el.td({class: 'right actions'}, undrainButton(group), drainButton(group, override)));
 }

@@ -8,10 +8,10 @@ import {warmupPercent} from '../shares.js';
 import {resource, state} from '../state.js';
 import {actionButton, badge, dash, moreButton, table, visibleRows} from './components.js';
 import {openDialog} from './dialog.js';
-import {expiryText, noteValues} from './note-fields.js';
+import {authorCells, expiryText, noteValues} from './note-fields.js';
 import {weightOverrideOf, weightScopeName} from './weight-forms.js';
 
-const COLUMNS = ['Applies to', {text: 'Share or weight', class: 'right'}, {text: 'Reason', class: 'clip'}, 'Owner', 'Expires', ''];
+const COLUMNS = ['Applies to', {text: 'Share or weight', class: 'right'}, {text: 'Reason', class: 'clip'}, 'Set by', 'Owner', 'Expires', ''];
 
 /** Returns the effective weight of an instance, as a button that overrides it. */
 export function weightButton(instance) {
@@ -61,7 +61,7 @@ function row(override) {
       el.th({scope: 'row', class: 'name'}, el.a({href: toTab(override, 'traffic')}, name)),
       el.td({class: 'number right'}, isShare ? `${override.share_percent}%` : `weight ${number(override.weight)}`),
       el.td({class: 'clip', title: override.reason}, override.reason || dash()),
-      el.td({class: 'short', title: override.owner}, override.owner || dash()),
+      authorCells(override),
       el.td({class: 'number'}, expiryText(override.expires_at_millis)),
       el.td({class: 'right actions'},
           el.button({type: 'button', 'aria-label': `Clear the weight of ${name}`, onClick: open('clearWeight')}, 'Clear…'),

@@ -16,6 +16,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -111,11 +112,40 @@ class SingleSignOnInABrowser {
     void aReadOnlyUserSeesHistoryAndConsumersButNoEnabledControl() {
         Page page = signIn("rené");
         assertThat(page.locator(".caller")).containsText("rené");
+        assertThat(page.locator("main")).containsText("Read-only: jwt:rené lacks OPERATE on default/payments");
+        assertThat(page.getByLabel("Drain p1")).isDisabled();
+        UiLocators.openTab(page, "Traffic");
+        assertThat(page.locator("main button:enabled")).hasCount(0);
+        UiLocators.openTab(page, "History");
         assertThat(page.locator("table[aria-label=History]")).containsText("operator:root");
+        UiLocators.openTab(page, "Dependencies");
         assertThat(page.locator("main")).containsText("No client is known");
-        assertThat(page.locator("main")).containsText("Read-only: jwt:viewers lacks OPERATE on default/payments");
-        assertThat(page.getByLabel("Weight of p1")).isDisabled();
-        assertThat(page.locator("main .actions button:enabled")).hasCount(0);
+    }
+
+    @Test
+    void aDrainAndItsHistoryNameTheVerifiedUser() {
+        Page page = signIn("ana");
+        page.getByLabel("Drain p1").click();
+        page.getByLabel("Owner").fill("someone else");
+        UiLocators.drainDespiteOutage(page);
+        UiLocators.openTab(page, "Traffic");
+        assertThat(page.getByLabel("Causes")).containsText("Set byjwt:anaOwnersomeone else");
+        UiLocators.openTab(page, "History");
+        assertThat(page.locator("td[data-label=By]").first()).containsText("jwt:ana from");
+
+        UiLocators.openTab(page, "Instances");
+        page.getByLabel("Undrain p1").click();
+        UiLocators.submit(page);
+        assertThat(row(page, "p1")).containsText("UP");
+    }
+
+    @Test
+    void aUserWithoutAGrantIsSignedInButHasNoAccess() {
+        Page page = signIn("stranger");
+        assertThat(page.locator("h1")).hasText("No access");
+        assertThat(page.locator(".connection")).hasText("No access");
+        assertThat(page.locator(".caller")).containsText("strangerSign out");
+        Chromium.saveScreenshots(page, "no-grant");
     }
 
     @Test
@@ -135,12 +165,14 @@ class SingleSignOnInABrowser {
                 route.resume();
             }
         });
+        UiLocators.openTab(page, "Traffic");
         page.getByText("Set weights…").click();
         page.waitForRequest(
                 request -> request.url().contains("prompt=none"),
                 () -> page.getByLabel("Reason").fill("half typed"));
         page.waitForFunction("() => window.table === undefined");
         assertThat(page.getByLabel("Reason")).hasValue("half typed");
+        assertThat(page).hasURL(Pattern.compile("/payments\\?tab=traffic$"));
 
         page.context().clearCookies();
         assertThat(page.locator(".sign-in")).containsText("Your session has expired");
