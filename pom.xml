@@ -56,7 +56,8 @@
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
-    <preact.version>10.28.0</preact.version>
+    <!-- 10.28.0 loses rows of keyed lists. PagesInABrowser has a test for that. -->
+    <preact.version>10.27.2</preact.version>
     <proto-google-common-protos.version>2.64.1</proto-google-common-protos.version>
     <re2j.version>1.8</re2j.version>
     <protobuf.version>4.36.2</protobuf.version>
