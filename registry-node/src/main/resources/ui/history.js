@@ -9,6 +9,8 @@ export const MAX_EVENTS = 1000;
 
 /** Equal events that different nodes observed within this time are merged into one. */
 const MERGE_WINDOW_MILLIS = 15_000;
+/** Maximum time for which a node other than the connected one delays the list. */
+const OTHER_NODE_MILLIS = 2_000;
 const RELOAD_MILLIS = 2_000;
 /** Minimum time between reloads while the revision keeps changing. */
 const BUSY_MILLIS = 1_000;
@@ -71,13 +73,24 @@ function changesQuery() {
   return query;
 }
 
-/** Returns the cluster events of each reachable node, with times converted to the browser's clock. A mass expiry keeps its stored time. */
+/**
+ * Returns the cluster events of each node. Those of the connected node are required, because they include the mass expiries. If another node
+ * does not respond in time, its previous events are used, so that rows do not vanish and return.
+ */
 async function loadClusterEvents() {
-  const responses = await Promise.allSettled(readableOrigins().map(origin => get(origin, '/v1/cluster-events', 2_000)));
-  return responses.filter(each => each.status === 'fulfilled').map(({value: {header, events, wall_millis: wall}}) => {
-    const offset = Date.now() - Number(wall);
-    return {node: header.node_id, events: events.map(event => ({...event, at: Number(event.wall_millis) + (event.mass_expiry ? 0 : offset)}))};
-  });
+  const {origin} = state.connection;
+  const previous = state.history?.observed ?? [];
+  const observed = await Promise.all([...new Set([...readableOrigins(), origin])].map(each => (each === origin
+      ? eventsOf(each)
+      : eventsOf(each, OTHER_NODE_MILLIS).catch(() => previous.find(known => known.origin === each)))));
+  return observed.filter(Boolean);
+}
+
+/** Loads the cluster events of one node, with times converted to the browser's clock. A mass expiry keeps its stored time. */
+async function eventsOf(origin, timeoutMillis) {
+  const {header, events, wall_millis: wall} = await get(origin, '/v1/cluster-events', timeoutMillis);
+  const offset = Date.now() - Number(wall);
+  return {origin, node: header.node_id, events: events.map(event => ({...event, at: Number(event.wall_millis) + (event.mass_expiry ? 0 : offset)}))};
 }
 
 function merge({changes, next_page_token: more, oldest_revision: oldest, header}, observed) {
@@ -88,7 +101,7 @@ function merge({changes, next_page_token: more, oldest_revision: oldest, header}
   const end = more ? rows[rows.length - 1].at : 0;
   const all = [...rows, ...clusterEvents.filter(event => event.at >= end || event.mass_expiry).map(event => ({event, at: event.at}))];
   const nodes = observed.map(each => ({node: each.node, since: Math.min(...each.events.filter(event => !event.mass_expiry).map(event => event.at), Date.now())}));
-  return {rows: all.sort((a, b) => b.at - a.at), more: Boolean(more), oldest, node: header?.node_id, nodes};
+  return {rows: all.sort((a, b) => b.at - a.at), more: Boolean(more), oldest, node: header?.node_id, nodes, observed};
 }
 
 /** Merges the observations of one event by several nodes. */

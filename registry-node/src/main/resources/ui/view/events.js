@@ -93,7 +93,7 @@ function changeRow(when, change) {
 function clusterRow(when, event) {
   const [text, tone, icon] = KINDS[event.kind.replace('CLUSTER_EVENT_KIND_', '')] ?? [event.kind, 'quiet', '·'];
   const [namespace, service] = event.held_service.split('/');
-  return el.tr({key: `${event.kind} ${event.node_id} ${event.held_service} ${event.at}`},
+  return el.tr({key: `${event.kind} ${event.node_id} ${event.held_service} ${event.registry_time_millis} ${event.wall_millis}`},
       when,
       el.th({scope: 'row'}, el.span({class: `mark ${tone}-text`, 'aria-hidden': 'true'}, icon),
           event.held_service ? el.a({href: to('services', namespace, service)}, service) : `Node ${event.node_id}`, ' ', text),

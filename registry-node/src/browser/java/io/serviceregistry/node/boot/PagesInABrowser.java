@@ -5,6 +5,7 @@ import static io.serviceregistry.node.boot.UiLocators.TBODY;
 import static io.serviceregistry.node.boot.UiLocators.exactly;
 import static io.serviceregistry.node.boot.UiLocators.follow;
 import static io.serviceregistry.node.boot.UiLocators.named;
+import static io.serviceregistry.node.boot.UiLocators.openTab;
 import static io.serviceregistry.node.boot.UiLocators.row;
 import static io.serviceregistry.node.boot.UiLocators.tile;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +13,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
@@ -201,6 +203,43 @@ class PagesInABrowser {
     }
 
     @Test
+    void aLateResponseRemovesNoEventsFromTheTable() {
+        Page page = chromium.open(nodes.http("n1") + "/ui/#/events/quiet");
+        Locator started = page.getByLabel("Events", exactly())
+                .getByText("Node n1 started")
+                .first();
+        assertThat(page.locator(".note")).containsText(Pattern.compile("n1 since.*n2 since.*n3 since"));
+        started.evaluate("cell => window.cell = cell");
+
+        page.route("**/v1/cluster-events", Route::abort);
+        for (int i = 0; i < 3; i++) {
+            page.waitForRequest("**/v1/changes?*", () -> {});
+        }
+
+        assertThat(page.evaluate("cell.isConnected")).as("the same row").isEqualTo(true);
+        assertThat(page.locator(".note").textContent()).containsPattern("n1 since.*n2 since.*n3 since");
+        chromium.closePages();
+        assertThat(chromium.errors()).allMatch(error -> error.startsWith("Failed to load resource"));
+    }
+
+    /** Preact 10.28.0 does not insert a new row that follows a row which has moved up by two places. */
+    @Test
+    void aListShowsEveryRowAfterAnyChange() {
+        Page page = chromium.open(nodes.http("n1") + "/ui/");
+        assertThat((List<?>) page.evaluate("""
+                async () => {
+                  const {el, render} = await import('/ui/dom.js');
+                  const listsOf = keys => [[], ...keys.flatMap(key => listsOf(keys.filter(each => each !== key)).map(rest => [key, ...rest]))];
+                  const lists = listsOf([...'abcd']);
+                  return lists.flatMap(before => lists.flatMap(after => {
+                    const root = document.createElement('div');
+                    [before, after].forEach(keys => render(el.ul(null, keys.map(key => el.li({key}, key))), root));
+                    return root.textContent === after.join('') ? [] : [`${before} to ${after} shows ${root.textContent}`];
+                  })).slice(0, 5);
+                }""")).isEmpty();
+    }
+
+    @Test
     void showsTheAgeOfTheDataAndNothingGreenWithoutAMajority() throws Exception {
         register("n1", "stranded", "s1", "\"lease\": {\"no_ttl\": true}");
         Page page = chromium.open(nodes.http("n1") + "/ui/#/cluster");
@@ -291,10 +330,10 @@ class PagesInABrowser {
         register("n1", "bleeding", "b2", DOWN, "trouble");
         register("n1", "bleeding", "b3", NO_TTL, "trouble");
         Page page = chromium.open(nodes.http("n2") + "/ui/");
-        Locator unhealthy = page.getByLabel("Other unhealthy services", exactly());
+        Locator unhealthy = page.getByLabel("Other affected services", exactly());
         assertThat(unhealthy).isVisible();
         // Other tests leave unhealthy services too.
-        page.getByLabel("Show more: Other unhealthy services").all().forEach(Locator::click);
+        page.getByLabel("Show more: Other affected services").all().forEach(Locator::click);
         assertThat(unhealthy.getByText("trouble/")).hasText(new String[] {"trouble/bleeding", "trouble/limping"});
         follow(page, "Cluster");
         page.getByRole(AriaRole.LINK, named("trouble")).click();
@@ -448,7 +487,8 @@ class PagesInABrowser {
         assertThat(page.locator(".toast")).containsText("Drained o1 (revision");
         assertThat(get("n3", "overrides", "o1")).contains("\"reason\":\"kernel upgrade\",\"owner\":\"ana\"");
         follow(page, "o1");
-        assertThat(page.locator(".notice")).containsText("Status overridden to OUT OF SERVICE by ana: kernel upgrade");
+        assertThat(page.locator(".notice"))
+                .containsText("Status overridden to OUT OF SERVICE: kernel upgrade (owner: ana, no expiry)");
         page.getByLabel("Undrain o1").click();
         // Another client clears the override first.
         assertThat(send("DELETE", "n3", path("overrides") + "/o1/override", "").statusCode())
@@ -468,20 +508,28 @@ class PagesInABrowser {
         Page page = chromium.open(nodes.http("n2") + "/ui/#/services/default/weights");
         var dialog = page.getByRole(AriaRole.DIALOG);
 
+        openTab(page, "Traffic");
         page.getByText("Set weights…").click();
         dialog.getByLabel("Selector").fill("canary");
         dialog.locator("input[name=weight]").fill("25");
         page.keyboard().press("Enter");
+        assertThat(row(page, "weight 25")).isVisible();
+        openTab(page, "Instances");
         assertThat(row(page, "100 →")).containsText("20.0%");
 
+        follow(page, "w1");
         page.getByLabel("Weight of w1").click();
         dialog.locator("input[name=weight]").fill("75");
         assertThat(dialog).containsText("would get 75.0% of the calls");
         page.keyboard().press("Enter");
+        assertThat(page.getByLabel("Weight of w1")).hasText("75");
+        follow(page, "weights");
         assertThat(row(page, "75.0%")).containsText("w1");
 
+        openTab(page, "Traffic");
         page.getByLabel("Clear the weight of weights where canary").click();
         page.getByRole(AriaRole.BUTTON, named("Clear")).click();
+        openTab(page, "Instances");
         assertThat(row(page, "57.1%")).containsText("w2");
     }
 
@@ -533,7 +581,7 @@ class PagesInABrowser {
         assertThat(page.locator("a[href^=javascript]")).hasCount(0);
         follow(page, id);
         assertThat(page.locator("h1")).hasText(id);
-        assertThat(page.locator(".notice")).containsText("by " + evil + ": " + evil);
+        assertThat(page.locator(".notice")).containsText(": " + evil + " (owner: " + evil);
         assertThat(page.getByText(evil, new Page.GetByTextOptions().setExact(true)))
                 .hasCount(4);
         page.getByLabel("Edit the drain of " + id).click();
@@ -659,7 +707,7 @@ class PagesInABrowser {
             register("n" + (1 + i % 3), "many", "m" + i, "\"lease\": {\"no_ttl\": true}");
         }
         Page page = chromium.open(nodes.http("n1") + "/ui/#/services/default/many");
-        assertThat(page.locator("h1 ~ .chips")).hasText(Pattern.compile("250"));
+        assertThat(page.getByLabel("Summary")).containsText("250 of 250 instances healthy");
         assertThat(page.locator(TBODY + " tr")).hasCount(200);
         page.getByText("Show 50 more").click();
         assertThat(page.locator(TBODY + " tr")).hasCount(250);
@@ -688,10 +736,9 @@ class PagesInABrowser {
     }
 
     @Test
-    void rejectsWritesFromThePageOfAnotherNode() {
+    void rejectsWritesFromThePageOfAnotherNode() throws Exception {
         Page page = chromium.open(nodes.http("n1") + "/ui/");
         assertThat(page.locator(".connection")).containsText("Live");
-        long before = nodes.status("n2").getHeader().getRevision();
         String put = nodes.http("n2") + path("foreign") + "/f1/override";
         assertThat(page.evaluate(
                         "url => fetch(url, {method: 'PUT', headers: {'content-type': 'application/json'}, "
@@ -706,7 +753,10 @@ class PagesInABrowser {
         assertThat(page.evaluate(
                         "url => fetch(url).then(response => response.status)", nodes.http("n2") + "/v1/status"))
                 .isEqualTo(200);
-        assertThat(nodes.status("n2").getHeader().getRevision()).isEqualTo(before);
+        // The revision proves nothing, because the leases of other tests expire at any time.
+        assertThat(send("GET", "n2", "/v1/overrides", "").body()).doesNotContain("foreign");
+        assertThat(send("GET", "n2", "/v1/namespaces/default/services", "").body())
+                .doesNotContain("foreign");
         assertThat(chromium.errors())
                 .isNotEmpty()
                 .allMatch(error -> error.contains("CORS policy") || error.startsWith("Failed to load resource"));
