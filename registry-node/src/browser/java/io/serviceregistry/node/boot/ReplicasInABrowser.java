@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +25,7 @@ class ReplicasInABrowser {
     @Test
     void aReplicaServesThePagesAndShowsTheFailureOfAnother(@TempDir Path directory) {
         PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT.toMillis());
-        try (NodeProcesses nodes = NodeProcesses.plannedWithoutClassArchive(1, directory);
+        try (NodeProcesses nodes = NodeProcesses.planned(1, directory, NodeEnvironment.LOOPBACK);
                 Chromium chromium = new Chromium()) {
             nodes.withHttp(1).withSettings(id -> "replicas: {min-ready: 2}\n").startAndAwait();
             await().atMost(TIMEOUT)
@@ -33,7 +34,9 @@ class ReplicasInABrowser {
             Page page = chromium.open("http://" + nodes.member("n1").http() + "/ui/#/cluster");
             assertThat(page.locator("main")).containsText("0 of 0 ready, 2 required");
 
+            // One at a time: JVMs that start together share the processors with each other and with the browser.
             nodes.start(nodes.addReplica());
+            assertThat(page.locator("main")).containsText("1 of 1 ready, 2 required");
             nodes.start(nodes.addReplica());
             assertThat(page.locator("main")).containsText("2 of 2 ready");
             assertThat(page.locator(".notice.bad")).hasCount(0);
