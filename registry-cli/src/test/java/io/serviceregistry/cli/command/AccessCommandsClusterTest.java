@@ -260,7 +260,7 @@ class AccessCommandsClusterTest {
         assertThat(folder.resolve("certs/orders/client.pem")).content().isNotEqualTo(first);
         assertThat(run(0, "whoami -o json --cert certs/orders/client.pem --key certs/orders/client.key"))
                 .isEqualTo("""
-                {"names":["spiffe://prod/workload/orders"],"rules":["discover:*/*"],"access":"closed"}
+                {"names":["spiffe://prod/workload/orders"],"user":null,"rules":["discover:*/*"],"access":"closed"}
                 """);
     }
 

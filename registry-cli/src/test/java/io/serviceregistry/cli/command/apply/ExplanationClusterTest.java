@@ -36,7 +36,7 @@ class ExplanationClusterTest {
         String show = "instance web a -n x1";
         assertThat(node.run(0, show))
                 .containsPattern("cause +.* check db .*\n +output +refused")
-                .containsPattern("owner +ana\n +reason +repair\n +ends +in ")
+                .containsPattern("owner +ana\n +set by +operator:ana\n +reason +repair\n +ends +in ")
                 .containsPattern("v=2 is 100%.*\n +owner +bo");
 
         List<String> commands = commands(node.run(0, show));
