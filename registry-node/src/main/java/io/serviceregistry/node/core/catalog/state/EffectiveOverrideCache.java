@@ -6,10 +6,10 @@ import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.common.ServiceKey;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EffectiveOverrideCache {
     private final NavigableMap<OverrideScope, StatusOverride> overrides;
-    private final Map<String, Optional<StatusOverride>> byZone = new HashMap<>();
+    private final Map<String, Optional<StatusOverride>> byZone = new TreeMap<>();
     private @Nullable ServiceKey service;
     private boolean dependsOnlyOnZone;
 
