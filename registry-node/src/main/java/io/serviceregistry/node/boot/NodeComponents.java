@@ -199,7 +199,7 @@ final class NodeComponents {
                 new NamespaceLister(roster.id(), reads, admission),
                 new RecentChangesReader(
                         roster.id(), reads, admission, engine.state().watches().history()),
-                new GrantOperations(roster.id(), auth, reads, submissions, admission),
+                new GrantOperations(roster.id(), auth, config.ui().oidc(), reads, submissions, admission),
                 new ServiceHistoryReader(roster.id(), reads, admission, threads.scans(), clock),
                 new TrafficExplainer(reads, admission, threads.scans()),
                 new LockOperations(roster.id(), submissions, blockingReads),

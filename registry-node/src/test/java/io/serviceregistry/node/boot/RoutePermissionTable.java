@@ -145,6 +145,7 @@ final class RoutePermissionTable {
             ADMIN     CHANGE_REMOTES BROAD      POST   /v1/remotes {'remote': {'name': 'north', 'addresses': ['127.0.0.1:1'], 'homeNamespaces': ['far']}, 'skipCheck': true}
             ADMIN     CHANGE_REMOTES BROAD      DELETE /v1/remotes/:south
             NOTHING   LOOK           NONE       GET    /v1/whoami
+            NOTHING   LOOK           NONE       GET    /v1/sign-on
             ADMIN     GRANT          BROAD      POST   /v1/grants {'who': 'jwt:ana'}
             ADMIN     READ           BROAD      GET    /v1/grants
             ADMIN     GRANT          BROAD      POST   /v1/grants:revoke {'who': 'jwt:ana'}

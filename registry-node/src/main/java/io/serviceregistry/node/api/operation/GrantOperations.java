@@ -10,6 +10,7 @@ import io.serviceregistry.node.api.validation.GrantValidator;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.auth.MissingPermissionTracker;
+import io.serviceregistry.node.config.section.OidcConfig;
 import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
@@ -19,9 +20,11 @@ import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.WritePriority;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,9 @@ public final class GrantOperations {
     /** The names under which this node identifies a caller, and the user of its JWT or an empty string. */
     public record CallerIdentity(AuthorizedReadView from, List<String> names, String user) {}
 
+    /** The settings of single sign-on, if this node has any. */
+    public record SignOn(CatalogView view, Optional<OidcConfig> provider) {}
+
     /** A page of grants. {@code nextPageToken} is empty on the last page. */
     public record Page(AuthorizedReadView from, List<Grant> grants, String nextPageToken) {}
 
@@ -44,17 +50,20 @@ public final class GrantOperations {
 
     private final String clusterId;
     private final AuthServices auth;
+    private final Optional<OidcConfig> signOn;
     private final AuthorizedCatalogReader reads;
     private final ApiCommandSubmitter submissions;
 
     public GrantOperations(
             String clusterId,
             AuthServices auth,
+            Optional<OidcConfig> signOn,
             ConsistentViewProvider consistency,
             ApiCommandSubmitter submissions,
             AdmissionControl admission) {
         this.clusterId = clusterId;
         this.auth = auth;
+        this.signOn = signOn;
         this.reads = new AuthorizedCatalogReader(consistency, admission);
         this.submissions = submissions;
     }
@@ -65,6 +74,14 @@ public final class GrantOperations {
         return reads.view(ticket, ReadConsistencyParameters.LOCAL)
                 .thenApply(from -> new CallerIdentity(
                         from, ticket.identity().allNames(), ticket.identity().user()));
+    }
+
+    /** Returns where people sign in. It waits for no quorum, because operators must be able to sign in during an outage. */
+    public CompletableFuture<SignOn> signOn(ApiCaller caller) {
+        AdmittedRequest ticket = reads.admission().admit(caller, ApiRequestKind.LOOK);
+        return reads.admission()
+                .authorizeLocally(ticket)
+                .thenApply(allowed -> new SignOn(reads.admission().view(), signOn));
     }
 
     /** Creates or replaces a permission grant. */

@@ -10,8 +10,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The settings with which the web UI signs users in at the issuer of JWTs. Browsers receive all of them, so none is a secret.
+ * The settings with which the web UI and {@code registryctl} sign users in at an issuer of JWTs. Anyone can read them, so none is a secret.
  *
+ * @param cliClientId the client of {@code registryctl login}
  * @param parameters additional parameters of the authorization request, each as {@code name=value}
  * @param origins the origins of the provider to which the web UI may connect
  */
@@ -19,11 +20,13 @@ public record OidcConfig(
         String issuer,
         String audience,
         String clientId,
+        String cliClientId,
         List<String> scopes,
         List<String> parameters,
         List<String> origins) {
     private static final String CLIENT_ID = "ui.oidc-client-id";
     private static final String ISSUER = "ui.oidc-issuer";
+    private static final String CLI_CLIENT_ID = "ui.oidc-cli-client-id";
     private static final String SCOPES = "ui.oidc-scopes";
     private static final String PARAMETERS = "ui.oidc-parameters";
     private static final String ORIGINS = "ui.oidc-origins";
@@ -34,16 +37,18 @@ public record OidcConfig(
 
     static Optional<OidcConfig> read(SettingsSection section, TypedConfigReader values) {
         String clientId = section.text(CLIENT_ID, "", """
-                The id of a public client at `auth.jwt-issuer`. It enables [single sign-on](../guides/web-ui.md#sign-in).""");
+                The id of a public client at `auth.jwt-issuer`. It enables [single sign-on](../guides/sign-on.md).""");
         String issuerName = section.text(ISSUER, "", """
                 The `name` of the entry in `auth.jwt-issuers` at which users sign in, instead of `auth.jwt-issuer`.""");
+        String cliClientId = section.text(CLI_CLIENT_ID, "", """
+                The id of the public client for `registryctl login`, if it is not `ui.oidc-client-id`.""");
         List<String> scopes = section.list(SCOPES, "profile", "The scopes to request in addition to `openid`.");
         List<String> parameters = section.list(PARAMETERS, "", """
                 Additional parameters of the authorization request, such as `[audience=registry]`. Anyone can read them.""");
         List<String> origins = section.list(
                 ORIGINS, "", "The origin of the provider's token endpoint, if it is not that of the issuer.");
         if (clientId.isEmpty()) {
-            for (String key : List.of(ISSUER, SCOPES, PARAMETERS, ORIGINS)) {
+            for (String key : List.of(ISSUER, CLI_CLIENT_ID, SCOPES, PARAMETERS, ORIGINS)) {
                 if (!values.isDefault(key)) {
                     throw new ConfigException(key, key + " is set, and needs " + CLIENT_ID + " too");
                 }
@@ -56,6 +61,7 @@ public record OidcConfig(
                 jwt.issuer(),
                 jwt.audience(),
                 clientId,
+                cliClientId.isEmpty() ? clientId : cliClientId,
                 Stream.concat(Stream.of("openid"), scopes.stream().flatMap(Pattern.compile("\\s+")::splitAsStream))
                         .distinct()
                         .toList(),

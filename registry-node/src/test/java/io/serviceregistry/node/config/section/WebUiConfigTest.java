@@ -41,6 +41,7 @@ class WebUiConfigTest {
                 "oidc-client-id: ui, oidc-origins: 'https://tokens.test/token', oidc-scopes: " + scopes);
 
         assertThat(oidc.issuer()).isEqualTo("https://id.test:8443/realms/a/");
+        assertThat(oidc.cliClientId()).isEqualTo("ui");
         assertThat(oidc.scopes()).containsExactly("openid", "groups", "email");
         assertThat(oidc.origins()).containsExactly("https://id.test:8443", "https://tokens.test");
     }
@@ -49,6 +50,7 @@ class WebUiConfigTest {
     @CsvSource(delimiter = '|', textBlock = """
             ''              | oidc-client-id: ui                                        | needs auth.jwt-issuer
             https://id.test | oidc-scopes: groups                                       | needs ui.oidc-client-id
+            https://id.test | oidc-cli-client-id: cli                                   | needs ui.oidc-client-id
             http://id.test  | oidc-client-id: ui                                        | an https URL
             https://id.test | oidc-client-id: ui, oidc-origins: "https://a;b"           | an https URL
             https://id.test | oidc-client-id: ui, oidc-parameters: audience             | name=value

@@ -249,7 +249,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                 new BackupOperations("1.2.3", reads, admission, new ManualClock()),
                 new NamespaceLister("local", reads, admission),
                 new RecentChangesReader("local", reads, admission, hub.history()),
-                new GrantOperations("local", auth, reads, submissions, admission),
+                new GrantOperations("local", auth, Optional.empty(), reads, submissions, admission),
                 new ServiceHistoryReader("local", reads, admission, Runnable::run, clock),
                 new TrafficExplainer(reads, admission, Runnable::run),
                 new LockOperations("local", submissions, blockingReads),

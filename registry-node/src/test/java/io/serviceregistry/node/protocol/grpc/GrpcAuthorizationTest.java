@@ -127,6 +127,7 @@ class GrpcAuthorizationTest {
             SetRemote                 ADMIN     CHANGE_REMOTES BROAD      remote { name: 'north' addresses: 'h:1' namespaces: 'a' }
             RemoveRemote              ADMIN     CHANGE_REMOTES BROAD      name: 'north'
             WhoAmI                    NOTHING   LOOK           NONE
+            DescribeSignOn            NOTHING   LOOK           NONE
             SetGrant                  ADMIN     GRANT          BROAD      who: 'jwt:ana'
             RevokeGrant               ADMIN     GRANT          BROAD      who: 'jwt:ana'
             SetAccessMode             ADMIN     GRANT          BROAD      mode: ACCESS_MODE_CLOSED

@@ -109,6 +109,7 @@ final class InvalidRequestCases {
                     "request_id { client_id: 'c' sequence: 1 } service: 'payments' selector: 'a' share_percent: 5"),
             Map.entry("ListUsageRequest", ""),
             Map.entry("WhoAmIRequest", ""),
+            Map.entry("DescribeSignOnRequest", ""),
             Map.entry("SetGrantRequest", "request_id { client_id: 'c' sequence: 1 } who: 'jwt:ana'"),
             Map.entry("RevokeGrantRequest", "request_id { client_id: 'c' sequence: 1 } who: 'jwt:ana'"),
             Map.entry("ListGrantsRequest", ""),

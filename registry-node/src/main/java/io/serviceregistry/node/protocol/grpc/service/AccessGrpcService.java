@@ -8,6 +8,8 @@ import io.serviceregistry.node.mapper.NodeStatusMapper;
 import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.DescribeSignOnRequest;
+import io.serviceregistry.proto.v1.DescribeSignOnResponse;
 import io.serviceregistry.proto.v1.ListGrantsRequest;
 import io.serviceregistry.proto.v1.ListGrantsResponse;
 import io.serviceregistry.proto.v1.ListHistoryRequest;
@@ -49,6 +51,21 @@ public final class AccessGrpcService extends AccessServiceGrpc.AccessServiceImpl
                         .setMode(NodeStatusMapper.accessMode(
                                 !self.from().permissions().unenforced()))
                         .build());
+    }
+
+    @Override
+    public void describeSignOn(DescribeSignOnRequest request, StreamObserver<DescribeSignOnResponse> observer) {
+        UnaryResponder.read(observer, granting::signOn, signOn -> {
+            var response = DescribeSignOnResponse.newBuilder().setHeader(headers.of(signOn.view()));
+            signOn.provider()
+                    .ifPresent(oidc -> response.getProviderBuilder()
+                            .setIssuer(oidc.issuer())
+                            .setAudience(oidc.audience())
+                            .setClientId(oidc.cliClientId())
+                            .addAllScopes(oidc.scopes())
+                            .addAllParameters(oidc.parameters()));
+            return response.build();
+        });
     }
 
     @Override
