@@ -389,6 +389,11 @@ public final class AsyncRegistryClient {
         return calls().whoAmI().thenApply(ClientAccessMapper::identity);
     }
 
+    /** Returns the identity provider at which people sign in. Needs no credentials, but a node of release 1.3.0 or later. */
+    public CompletableFuture<SignOnSettings> describeSignOn() {
+        return calls().describeSignOn().thenApply(ClientAccessMapper::signOn);
+    }
+
     /** Creates or replaces the grant that defines the permissions of one principal. */
     public CompletableFuture<AnswerHeader> setGrant(GrantRequest grant) {
         return calls().setGrant(ClientAccessMapper.setGrant(grant)).thenApply(response -> header(response.getHeader()));

@@ -556,6 +556,11 @@ public final class RegistryClient implements AutoCloseable {
         return join(async.whoAmI(), false);
     }
 
+    /** Returns the identity provider at which people sign in. Needs no credentials, but a node of release 1.3.0 or later. */
+    public SignOnSettings describeSignOn() {
+        return join(async.describeSignOn(), false);
+    }
+
     /**
      * Creates or replaces the grant that defines the permissions of one principal.
      *
@@ -854,6 +859,15 @@ public final class RegistryClient implements AutoCloseable {
          */
         public Builder tokenFile(Path file) {
             this.token = BearerToken.fromFile(file);
+            return this;
+        }
+
+        /**
+         * Authenticates like {@link #token}, with a token that no other cluster may receive. A call for a namespace whose home is another
+         * cluster fails with {@link ErrorReason#WRONG_CLUSTER}, unless {@link #clusterToken} sets a token for that cluster.
+         */
+        public Builder confinedToken(Supplier<String> token) {
+            this.token = BearerToken.confined(Objects.requireNonNull(token, "token"));
             return this;
         }
 

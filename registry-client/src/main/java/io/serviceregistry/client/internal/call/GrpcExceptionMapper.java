@@ -320,6 +320,9 @@ public final class GrpcExceptionMapper {
     /** Describes the feature that an older node lacks, if that caused the failure. gRPC puts the RPC's name in the description. */
     private static Optional<String> findMissingFeature(AttemptFailure failure) {
         String text = failure.status().getCode() == Status.Code.UNIMPLEMENTED ? description(failure) : "";
+        if (text.contains(AccessServiceGrpc.SERVICE_NAME + "/DescribeSignOn")) {
+            return Optional.of("cannot describe its single sign-on");
+        }
         if (text.contains(AccessServiceGrpc.SERVICE_NAME)) {
             return Optional.of("supports neither access control nor history");
         }

@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.call;
 
+import static io.serviceregistry.proto.v1.AccessServiceGrpc.getDescribeSignOnMethod;
 import static io.serviceregistry.proto.v1.AccessServiceGrpc.getListGrantsMethod;
 import static io.serviceregistry.proto.v1.AccessServiceGrpc.getListHistoryMethod;
 import static io.serviceregistry.proto.v1.AccessServiceGrpc.getListMissingRightsMethod;
@@ -49,6 +50,8 @@ import io.serviceregistry.proto.v1.ClearWeightOverrideResponse;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DeregisterResponse;
+import io.serviceregistry.proto.v1.DescribeSignOnRequest;
+import io.serviceregistry.proto.v1.DescribeSignOnResponse;
 import io.serviceregistry.proto.v1.DiagnosticsServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
@@ -430,6 +433,14 @@ public final class RegistryRpcs implements RegistrationRpcs {
 
     public CompletableFuture<WhoAmIResponse> whoAmI() {
         return read(getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance(), LOCAL, WhoAmIResponse::getHeader);
+    }
+
+    public CompletableFuture<DescribeSignOnResponse> describeSignOn() {
+        return read(
+                getDescribeSignOnMethod(),
+                DescribeSignOnRequest.getDefaultInstance(),
+                LOCAL,
+                DescribeSignOnResponse::getHeader);
     }
 
     public CompletableFuture<SetGrantResponse> setGrant(SetGrantRequest.Builder request) {

@@ -28,22 +28,33 @@ public final class BearerToken {
 
     private final Supplier<String> source;
     private final boolean blocks;
+    private final boolean confined;
     private final AtomicLong changes = new AtomicLong();
     private volatile @Nullable String last;
 
-    private BearerToken(Supplier<String> source, boolean blocks) {
+    private BearerToken(Supplier<String> source, boolean blocks, boolean confined) {
         this.source = source;
         this.blocks = blocks;
+        this.confined = confined;
     }
 
     /** Creates a token from a supplier, which must not block. */
     public static BearerToken of(Supplier<String> source) {
-        return new BearerToken(source, false);
+        return new BearerToken(source, false, false);
+    }
+
+    /** Creates a token like {@link #of} that must not follow a redirect to another cluster. */
+    public static BearerToken confined(Supplier<String> source) {
+        return new BearerToken(source, false, true);
     }
 
     /** Creates a token from a file, which must already contain a token. */
     public static BearerToken fromFile(Path file) {
-        return new BearerToken(new TokenFile(file), true);
+        return new BearerToken(new TokenFile(file), true, false);
+    }
+
+    public boolean isConfined() {
+        return confined;
     }
 
     /** Returns the number of token changes. It is incremented before the new token is first sent. */

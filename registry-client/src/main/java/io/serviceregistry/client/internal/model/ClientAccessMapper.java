@@ -12,6 +12,8 @@ import io.serviceregistry.client.MissingRight;
 import io.serviceregistry.client.MissingRights;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.Rule;
+import io.serviceregistry.client.SignOnSettings;
+import io.serviceregistry.proto.v1.DescribeSignOnResponse;
 import io.serviceregistry.proto.v1.ListGrantsRequest;
 import io.serviceregistry.proto.v1.ListGrantsResponse;
 import io.serviceregistry.proto.v1.ListHistoryRequest;
@@ -19,6 +21,7 @@ import io.serviceregistry.proto.v1.ListHistoryResponse;
 import io.serviceregistry.proto.v1.ListMissingRightsResponse;
 import io.serviceregistry.proto.v1.SetAccessModeRequest;
 import io.serviceregistry.proto.v1.SetGrantRequest;
+import io.serviceregistry.proto.v1.SignOnProvider;
 import io.serviceregistry.proto.v1.WhoAmIResponse;
 import java.time.Duration;
 import java.time.Instant;
@@ -77,6 +80,21 @@ public final class ClientAccessMapper {
                         rules(response.getRulesList()),
                         mode(response.getMode()))
                 .withUser(response.getUser());
+    }
+
+    public static SignOnSettings signOn(DescribeSignOnResponse response) {
+        SignOnProvider provider = response.getProvider();
+        return new SignOnSettings(
+                ClientResponseMapper.header(response.getHeader()),
+                response.getHeader().getFoundingId(),
+                response.hasProvider()
+                        ? new SignOnSettings.Provider(
+                                provider.getIssuer(),
+                                provider.getAudience(),
+                                provider.getClientId(),
+                                provider.getScopesList(),
+                                provider.getParametersList())
+                        : null);
     }
 
     public static GrantPage grants(ListGrantsResponse response) {

@@ -89,6 +89,12 @@ public final class ClusterConnections implements AutoCloseable {
             ClientCredentials.Selection selection = from.equals(first)
                     ? credentials.forHome(key.name(), key.tls())
                     : from.credentials().withTlsIf(key.tls(), null);
+            if (selection.token() != null && selection.token().isConfined()) {
+                throw notFollowed(
+                        redirect,
+                        "the token is only for this cluster, and the home is " + key.name() + " at "
+                                + String.join(",", addresses));
+            }
             home = new ClusterConnection(shared, key.name(), addresses, selection);
             homes.put(key, home);
         }
