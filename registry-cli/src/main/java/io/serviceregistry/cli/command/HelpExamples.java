@@ -208,6 +208,11 @@ final class HelpExamples {
         access check
         access close
         access open
+        # Sign in to a cluster with TLS.
+        login --address registry.example.com:7401 --ca ca.pem
+        # Sign in at an identity provider that has a private CA.
+        login --provider-ca company-ca.pem
+        logout --all
         whoami --token-file pay.token
         # Show the changes of one instance.
         history payments p1

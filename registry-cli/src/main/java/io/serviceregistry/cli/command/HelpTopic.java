@@ -11,7 +11,7 @@ enum HelpTopic {
     INTEGRATIONS("Connect hosts, proxies and Kubernetes", "agent", "template", "xds", "kubernetes"),
     FILES("Manage the registry from files", "apply", "export"),
     COORDINATION("Use locks and keys", "lock", "locks", "session", "kv"),
-    ACCESS("Control access", "whoami", "token", "grant", "access", "certs"),
+    ACCESS("Control access", "login", "logout", "whoami", "token", "grant", "access", "certs"),
     CLUSTER(
             "Run and test a cluster",
             "cluster",

@@ -3,6 +3,8 @@ package io.serviceregistry.cli.command;
 import io.serviceregistry.cli.command.access.AccessControlCliCommand;
 import io.serviceregistry.cli.command.access.CertsCommand;
 import io.serviceregistry.cli.command.access.GrantCliCommand;
+import io.serviceregistry.cli.command.access.LoginCommand;
+import io.serviceregistry.cli.command.access.LogoutCommand;
 import io.serviceregistry.cli.command.access.TokenCliCommand;
 import io.serviceregistry.cli.command.access.WhoAmICommand;
 import io.serviceregistry.cli.command.agent.AgentCommand;
@@ -229,6 +231,8 @@ public final class RegistryCtl extends CommandGroup {
                         new AccessControlCliCommand.Check(),
                         new AccessControlCliCommand.Close(),
                         new AccessControlCliCommand.Open()),
+                new LazySubcommand(new LoginCommand()),
+                new LazySubcommand(new LogoutCommand()),
                 new LazySubcommand(new WhoAmICommand()),
                 new LazySubcommand(new HistoryCliCommand()),
                 new LazySubcommand(new DebugCommand()),

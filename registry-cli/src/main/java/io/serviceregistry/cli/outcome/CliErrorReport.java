@@ -148,7 +148,11 @@ public record CliErrorReport(CliExitCode exitCode, String reason, String message
     private static String withHint(RegistryException failure) {
         String line = oneLine(failure);
         if (failure.reason() == ErrorReason.UNAUTHENTICATED) {
-            return line + "; provide a token with --token-file, REGISTRY_TOKEN_FILE or REGISTRY_TOKEN";
+            return line
+                    + "; provide a token with --token-file, REGISTRY_TOKEN_FILE or REGISTRY_TOKEN, or sign in with 'registryctl login'";
+        }
+        if (failure.reason() == ErrorReason.WRONG_CLUSTER && line.contains("the token is only for this cluster")) {
+            return line + "; run 'registryctl login' and this command with that --address";
         }
         if (line.contains("requires TLS") && failure.reason() != ErrorReason.REMOTE_CHECK_FAILED) {
             return line + "; provide the CA file with --ca or REGISTRY_CA";

@@ -16,8 +16,12 @@ public final class RunningCommand implements AutoCloseable {
     private final Thread thread;
 
     public RunningCommand(CliClock clock, List<String> arguments) {
+        this(Map.of(), clock, arguments);
+    }
+
+    public RunningCommand(Map<String, String> environment, CliClock clock, List<String> arguments) {
         ProcessContext context =
-                new ProcessContext(Map.of(), null, "registryctl", Path.of(""), printed.terminal(), clock);
+                new ProcessContext(environment, null, "registryctl", Path.of(""), printed.terminal(), clock);
         thread = new Thread(
                 () -> exitCode.complete(RegistryCtl.commandLine(context).execute(arguments.toArray(String[]::new))),
                 "registryctl");

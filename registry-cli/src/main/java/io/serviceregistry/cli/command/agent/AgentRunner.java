@@ -79,7 +79,9 @@ final class AgentRunner {
         // which is too long for short-lived containers.
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
-        RegistryClient client = session.connectLongLived();
+        // The agent lends its identity to every program on the host, so it must not have that of a person.
+        RegistryClient client = session.connect(
+                session.allAddresses(), session.credentialsResolver().withoutLogin());
         boolean keepRegistered = false;
         try (AgentCheckRunner checker = new AgentCheckRunner(client, this::log)) {
             Agent agent = new Agent(client, checker, session.clock(), options.drain, this::log);

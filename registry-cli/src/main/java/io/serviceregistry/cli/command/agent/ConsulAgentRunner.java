@@ -129,7 +129,7 @@ final class ConsulAgentRunner {
 
     /** Starts the Consul API and the node. {@code onLeave} runs if a caller makes the node leave. */
     void start(RegistryClient client, AgentCheckRunner checks, Runnable onLeave, Consumer<String> log) {
-        CliCredentials credentials = session.credentialsResolver().forDefaultNodes();
+        CliCredentials credentials = session.credentialsResolver().withoutLogin();
         eventLoop = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("consul-api", true), NioIoHandler.newFactory());
         EventLoop loop = eventLoop.next();

@@ -41,6 +41,7 @@ public abstract class CliCommand implements Callable<Integer> {
             return exitCode;
         } finally {
             session.closeClient();
+            session.logins().stopRenewing();
             session.terminal().flush();
         }
     }

@@ -3,6 +3,7 @@ package io.serviceregistry.cli.command.common;
 import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.RegistryClient;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,17 +12,26 @@ import org.jspecify.annotations.Nullable;
  * @param tls the TLS settings, or null for plaintext
  * @param tokenFile the file that contains the token, or null
  * @param token the token if it does not come from a regular file, or null
+ * @param login supplies the token of {@code registryctl login} if there is no other token, or null
  */
 public record CliCredentials(
         @Nullable ClientTls tls,
         @Nullable Path tokenFile,
-        @Nullable String token) {
+        @Nullable String token,
+        @Nullable Supplier<String> login) {
+    public CliCredentials(@Nullable ClientTls tls, @Nullable Path tokenFile, @Nullable String token) {
+        this(tls, tokenFile, token, null);
+    }
+
     public RegistryClient.Builder applyTo(RegistryClient.Builder client) {
         if (tls != null) {
             client.tls(tls);
         }
         if (tokenFile != null) {
             client.tokenFile(tokenFile);
+        }
+        if (login != null) {
+            client.confinedToken(login);
         }
         String text = token;
         return text == null ? client : client.token(() -> text);
@@ -31,6 +41,7 @@ public record CliCredentials(
     public boolean identifiesCaller() {
         return tokenFile != null
                 || token != null
+                || login != null
                 || (tls != null && tls.certificate().isPresent());
     }
 

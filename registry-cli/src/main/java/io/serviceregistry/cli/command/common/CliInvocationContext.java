@@ -29,6 +29,7 @@ public final class CliInvocationContext {
     private final GlobalOptions options;
     private final ProcessContext context;
     private final CredentialsResolver credentialsResolver;
+    private final LoginResolver logins = new LoginResolver(this);
     private @Nullable RegistryClient client;
 
     /** Creates a session. The options need not be parsed yet, because they are only read when a command runs. */
@@ -163,6 +164,13 @@ public final class CliInvocationContext {
         return explicitAddresses().orElseGet(() -> defaultCluster().spec().grpcAddresses());
     }
 
+    /** Like {@link #allAddresses}, but returns an empty list if there is no cluster. */
+    List<String> findAllAddresses() {
+        return explicitAddresses()
+                .or(() -> findLocalCluster().map(cluster -> cluster.spec().grpcAddresses()))
+                .orElse(List.of());
+    }
+
     /**
      * Returns the command's client for the nodes given by the options or the environment, or else for the running nodes of the local
      * cluster. It is created on first use, and closed when the command finishes. Not thread-safe.
@@ -236,7 +244,12 @@ public final class CliInvocationContext {
 
     /** Creates a client for explicit addresses or those of the local cluster. Any of these nodes may serve a call. */
     public RegistryClient connect(List<String> addresses) {
-        return builder(addresses, credentialsResolver.forDefaultNodes()).build();
+        return connect(addresses, credentialsResolver.forDefaultNodes());
+    }
+
+    /** Creates a client like {@link #connect(List)}, with the given credentials. */
+    public RegistryClient connect(List<String> addresses, CliCredentials credentials) {
+        return builder(addresses, credentials).build();
     }
 
     /** Creates a client for querying each node individually. One attempt may use the whole timeout, because there is no failover. */
@@ -246,6 +259,10 @@ public final class CliInvocationContext {
 
     public CredentialsResolver credentialsResolver() {
         return credentialsResolver;
+    }
+
+    public LoginResolver logins() {
+        return logins;
     }
 
     /** Never derives the name from a registration, because the agent and the bridge register the instances of other programs. */

@@ -15,10 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Selects the CA, client certificate and token: from the options, otherwise from the environment, otherwise from the local cluster if its
- * nodes are the target.
+ * Selects the CA, client certificate and token: from the options, otherwise from the environment, otherwise from a login to the target,
+ * otherwise from the local cluster if its nodes are the target.
  *
  * <p>The local cluster's token is used only together with the local CA, so another process on a local port never receives it.
  */
@@ -37,16 +39,44 @@ public final class CredentialsResolver {
 
     /** Returns the credentials for the nodes named by the options or the environment, or else for the local cluster. */
     public CliCredentials forDefaultNodes() {
+        return orLogin(withoutLogin(), session::findAllAddresses);
+    }
+
+    /** Returns the credentials of {@link #forDefaultNodes} as if the user had not logged in. Contacts no node. */
+    public CliCredentials withoutLogin() {
         return session.explicitAddresses()
-                .map(this::of)
+                .map(this::withoutLogin)
                 .orElseGet(() -> choose(context::variable, session.findLocalCluster(), true));
     }
 
-    /**
-     * Returns the credentials for addresses that the user gave. The local cluster's credentials are used only while it is running, because
-     * other processes may use its ports while it is stopped.
-     */
+    /** Returns the credentials for addresses that the user gave. */
     public CliCredentials of(List<String> addresses) {
+        return orLogin(withoutLogin(addresses), () -> addresses);
+    }
+
+    /** A login replaces the local cluster's token, but no credentials that the user has named. */
+    private CliCredentials orLogin(CliCredentials other, Supplier<List<String>> addresses) {
+        return session.logins().isEmpty() || explicitIdentity().isPresent()
+                ? other
+                : session.logins()
+                        .findToken(addresses.get(), other.tls())
+                        .map(token -> new CliCredentials(other.tls(), null, null, token))
+                        .orElse(other);
+    }
+
+    /** Returns the option or environment variable that names a token or a client certificate, if one is set. */
+    public Optional<String> explicitIdentity() {
+        return session.options()
+                .tokenFile()
+                .map(given -> "--token-file")
+                .or(() -> session.options().cert().map(given -> "--cert"))
+                .or(() -> Stream.of("REGISTRY_TOKEN_FILE", "REGISTRY_TOKEN", "REGISTRY_CERT")
+                        .filter(name -> context.variable(name).isPresent())
+                        .findFirst());
+    }
+
+    /** The local cluster's credentials are used only while it is running, because other processes may use its ports while it is stopped. */
+    private CliCredentials withoutLogin(List<String> addresses) {
         List<String> explicit = addresses.stream()
                 .map(address -> address.replaceFirst("^localhost:", LocalNode.HOST + ':'))
                 .toList();
@@ -78,7 +108,7 @@ public final class CredentialsResolver {
      * client certificate come only from the options, because the environment and the local cluster hold those of the operator.
      */
     public CliCredentials forAnotherProgram() {
-        CliCredentials own = forDefaultNodes();
+        CliCredentials own = withoutLogin();
         ClientTls tls = own.tls();
         if (tls != null && session.options().cert().isEmpty()) {
             tls = tls.roots().map(ClientTls::trusting).orElseGet(ClientTls::trustingJvmRoots);

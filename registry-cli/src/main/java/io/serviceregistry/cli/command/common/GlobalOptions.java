@@ -44,7 +44,7 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
             description = "File with the token to authenticate with. Default: REGISTRY_TOKEN_FILE, REGISTRY_TOKEN,"
-                    + " then the local cluster's token.")
+                    + " your login to the cluster, then the local cluster's token.")
     private @Nullable String tokenFile;
 
     @Option(

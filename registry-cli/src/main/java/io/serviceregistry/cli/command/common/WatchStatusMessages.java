@@ -36,7 +36,11 @@ public final class WatchStatusMessages {
             return reconnected ? Optional.of("watch resumed on " + following.node()) : Optional.empty();
         }
         return current instanceof WatchState.Connecting connecting && wasConnected
-                ? Optional.ofNullable(connecting.cause()).flatMap(this::onFailure)
+                ? Optional.ofNullable(connecting.cause())
+                        // The routine end of a JWT's lifetime. If a permission is really lost, the next attempt is
+                        // denied.
+                        .filter(cause -> cause.reason() != ErrorReason.PERMISSION_CHANGED)
+                        .flatMap(this::onFailure)
                 : Optional.empty();
     }
 

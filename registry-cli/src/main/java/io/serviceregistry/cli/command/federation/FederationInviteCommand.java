@@ -185,7 +185,7 @@ public final class FederationInviteCommand extends CliCommand {
                 : advertised.stream()
                         .map(address -> GrpcAddress.parse(address).toString())
                         .toList();
-        ClientTls tls = session.credentialsResolver().forDefaultNodes().tls();
+        ClientTls tls = session.credentialsResolver().withoutLogin().tls();
         CaBundle ca =
                 tls == null ? CaBundle.EMPTY : tls.roots().map(CaBundle::read).orElse(CaBundle.EMPTY);
         LinkWarnings.ifLoopback(session, addresses);

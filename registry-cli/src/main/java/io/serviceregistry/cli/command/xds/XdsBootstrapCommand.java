@@ -95,7 +95,7 @@ public final class XdsBootstrapCommand extends CliCommand {
             warn(bootstrap.warnings());
         }
         if (!credentials.identifiesCaller()
-                && session.credentialsResolver().forDefaultNodes().identifiesCaller()) {
+                && session.credentialsResolver().withoutLogin().identifiesCaller()) {
             warn(List.of("the client is anonymous, because your own credentials are not copied. If the cluster enforces"
                     + " access control, pass --token-file with a token for the client."));
         }

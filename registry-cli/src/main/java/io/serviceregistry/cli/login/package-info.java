@@ -1,0 +1,5 @@
+/** Signs a person in at an OpenID Connect provider with the device flow, and stores and renews the tokens. */
+@NullMarked
+package io.serviceregistry.cli.login;
+
+import org.jspecify.annotations.NullMarked;
