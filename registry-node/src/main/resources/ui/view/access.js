@@ -29,7 +29,7 @@ export function signInPage() {
   if (isResuming()) {
     return el.p({key: 'resuming', class: 'loading'}, 'Signing in…');
   }
-  const error = state.signIn?.error || (token() !== null && state.authError?.text);
+  const error = state.signIn?.error || (token() !== null && withClaimHint(state.authError?.text));
   return el.form({key: 'sign-in', class: 'card sign-in', onSubmit: submit},
       el.h1({tabindex: -1}, lacksGrant() ? 'No access' : 'Sign in'),
       lacksGrant() && el.p(null, 'You are signed in, but have no permissions. Ask an administrator for a grant. This page opens as soon as you have one.'),
@@ -41,6 +41,11 @@ export function signInPage() {
         el.details(null, el.summary(null, 'Use a token instead'), tokenFields()),
       ],
       state.authError === null ? el.button({type: 'button', onClick: () => setSignIn(null)}, 'Cancel') : null);
+}
+
+function withClaimHint(error) {
+  const {claimHint} = credentials();
+  return claimHint && error?.includes('claim') ? `${error.replace(/\.$/, '')}. ${claimHint}` : error;
 }
 
 function tokenFields() {

@@ -183,11 +183,13 @@ class SingleSignOnInABrowser {
         assertThat(signIn("stranger").getByRole(AriaRole.ALERT)).containsText("jwt:sales");
         Page page = signIn("misconfigured");
         assertThat(page.getByRole(AriaRole.ALERT)).containsText("no JWT for the audience registry");
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("The access token has the aud [other]");
 
         page.context().clearCookies();
         goToProvider(page);
         page.getByText("Cancel").click();
         assertThat(page.getByRole(AriaRole.ALERT)).containsText("access_denied");
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("not assigned to the client registry-ui");
 
         goToProvider(page);
         page.navigate(nodes.http("n1") + "/ui/?code=old&state=other");
