@@ -33,10 +33,13 @@ final class Chromium implements AutoCloseable {
 
     /** Starts a browser that connects all host names below {@code .test} to the given {@code host:port}, like a TCP load balancer. */
     Chromium(String testDomainTarget) {
+        this(testDomainTarget.isEmpty() ? List.of() : List.of("--host-resolver-rules=MAP *.test " + testDomainTarget));
+    }
+
+    /** Starts a browser with additional command-line options. */
+    Chromium(List<String> options) {
         List<String> arguments = new ArrayList<>(List.of("--no-sandbox", "--no-proxy-server"));
-        if (!testDomainTarget.isEmpty()) {
-            arguments.add("--host-resolver-rules=MAP *.test " + testDomainTarget);
-        }
+        arguments.addAll(options);
         playwright = Playwright.create(
                 new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
         browser = playwright

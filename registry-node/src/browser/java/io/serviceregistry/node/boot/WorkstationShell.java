@@ -1,0 +1,72 @@
+package io.serviceregistry.node.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Runs bash scripts in a home directory of their own, with the launchers of this checkout on the {@code PATH}. Not thread-safe. */
+final class WorkstationShell implements AutoCloseable {
+    /** A started script, and the file with its standard output and standard error. */
+    record Script(Process process, Path log) {
+        String output() throws IOException {
+            return Files.readString(log);
+        }
+
+        /** Waits for the script, asserts its exit code, and returns its output. */
+        String awaitExit(int exitCode) throws IOException, InterruptedException {
+            assertThat(process.waitFor(5, TimeUnit.MINUTES)).as(output()).isTrue();
+            assertThat(process.exitValue()).as(output()).isEqualTo(exitCode);
+            return output();
+        }
+    }
+
+    private final Path home;
+    private final Path logs;
+    private final String path;
+    private final List<Process> started = new ArrayList<>();
+
+    WorkstationShell(Path home, Path logs, Path programs) throws IOException {
+        Path checkout = Path.of("..").toRealPath();
+        this.home = home;
+        this.logs = Files.createDirectories(logs);
+        this.path = checkout.resolve("registry-cli/bin") + ":" + checkout.resolve("registry-node/bin") + ":" + programs
+                + ":" + System.getenv("PATH");
+    }
+
+    Script start(String script) throws IOException {
+        Path log = logs.resolve(started.size() + ".log");
+        ProcessBuilder builder = new ProcessBuilder("bash", "-euc", script)
+                .directory(home.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        builder.environment().keySet().removeIf(name -> name.matches("REGISTRY_(ADDRESSES|CA|CERT|KEY|TOKEN.*)"));
+        builder.environment().put("PATH", path);
+        builder.environment().put("XDG_STATE_HOME", home.resolve("state").toString());
+        builder.environment().put("REGISTRYCTL_NO_BUILD", "1");
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        // For Keycloak's programs. Its command-line tool stores a session in the home directory.
+        builder.environment().put("JAVA_OPTS_APPEND", "-XX:TieredStopAtLevel=1");
+        builder.environment().put("KC_OPTS", "-XX:TieredStopAtLevel=1 -Duser.home=" + home);
+        Process process = builder.start();
+        started.add(process);
+        return new Script(process, log);
+    }
+
+    String run(String script) throws IOException, InterruptedException {
+        return start(script).awaitExit(0);
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        for (Process process : started) {
+            List<ProcessHandle> children = process.descendants().toList();
+            process.destroyForcibly().waitFor();
+            children.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+}
