@@ -293,10 +293,12 @@ ui:
   # changes, such as `[https://registry.example.com]`. IP addresses, `localhost` and the host names of members need no
   # entry. Any page at a listed origin can send changes.
   origins: ""
-  # The id of a public client at `auth.jwt-issuer`. It enables single sign-on (docs/guides/web-ui.md#sign-in).
+  # The id of a public client at `auth.jwt-issuer`. It enables single sign-on (docs/guides/sign-on.md).
   oidc-client-id: ""
   # The `name` of the entry in `auth.jwt-issuers` at which users sign in, instead of `auth.jwt-issuer`.
   oidc-issuer: ""
+  # The id of the public client for `registryctl login`, if it is not `ui.oidc-client-id`.
+  oidc-cli-client-id: ""
   # The scopes to request in addition to `openid`.
   oidc-scopes: profile
   # Additional parameters of the authorization request, such as `[audience=registry]`. Anyone can read them.

@@ -45,7 +45,7 @@ export function signInPage() {
 
 function withClaimHint(error) {
   const {claimHint} = credentials();
-  return claimHint && error?.includes('claim') ? `${error.replace(/\.$/, '')}. ${claimHint}` : error;
+  return claimHint && error?.includes('has no claim') ? `${error.replace(/\.$/, '')}. ${claimHint}` : error;
 }
 
 function tokenFields() {
