@@ -179,7 +179,7 @@ class PortLimitsClusterTest {
     void closesAConnectionWithOversizedHeaders(PortType port) throws Exception {
         RawConnection connection = node.dial(port).handshake();
         connection.send(RawConnection.HEADERS, 0, 1, new byte[RawConnection.FRAME_BYTES]);
-        for (int i = 0; i < (port == PortType.HTTP ? 3 : 1); i++) {
+        for (int i = 0; i < (port == PortType.HTTP ? 5 : 2); i++) {
             connection.send(RawConnection.CONTINUATION, 0, 1, new byte[RawConnection.FRAME_BYTES]);
         }
 
