@@ -4,6 +4,8 @@ import io.serviceregistry.internal.output.LogQueue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -13,6 +15,8 @@ import java.util.Objects;
 import java.util.Scanner;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -170,6 +174,13 @@ public final class Terminal {
     /** Prints the stack trace of an exception to standard error, for {@code --verbose}. */
     public void printStackTrace(Throwable thrown) {
         clearProgress();
-        thrown.printStackTrace(err);
+        StringWriter trace = new StringWriter();
+        thrown.printStackTrace(new PrintWriter(trace));
+        // A message may quote a remote program. The tabs are kept, because they indent the frames.
+        trace.toString()
+                .lines()
+                .forEach(line -> err.println(Stream.of(line.split("\t", -1))
+                        .map(TerminalEscaper::escape)
+                        .collect(Collectors.joining("\t"))));
     }
 }

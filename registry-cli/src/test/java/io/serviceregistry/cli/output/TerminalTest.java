@@ -23,6 +23,18 @@ class TerminalTest {
     }
 
     @Test
+    void aStackTraceHasNoControlCharactersOfItsMessages() {
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        PrintStream err = new PrintStream(written, true, StandardCharsets.UTF_8);
+
+        new Terminal(err, err, ColorMode.PLAIN, false).printStackTrace(new IllegalStateException("a\033[2Jb"));
+
+        assertThat(written.toString(StandardCharsets.UTF_8))
+                .contains("[2Jb", "\tat io.")
+                .doesNotContain("\033");
+    }
+
+    @Test
     void dropsAndCountsLinesInsteadOfWaitingForAStalledReader() {
         CompletableFuture<Boolean> resumed = new CompletableFuture<>();
         ByteArrayOutputStream written = new ByteArrayOutputStream();
