@@ -56,7 +56,14 @@ public final class IdentityProvider {
         if (!metadata.hasNonNull("revocation_endpoint")) {
             return false;
         }
-        post("revocation_endpoint", Map.of("token", refreshToken, "token_type_hint", "refresh_token"));
+        try {
+            post("revocation_endpoint", Map.of("token", refreshToken, "token_type_hint", "refresh_token"));
+        } catch (ProviderException e) {
+            // Keycloak's response if the session has already ended.
+            if (!e.error().equals("invalid_token")) {
+                throw e;
+            }
+        }
         return true;
     }
 

@@ -164,6 +164,14 @@ class LoginClusterTest {
     }
 
     @Test
+    void aLogoutAfterTheEndOfTheSessionGivesNoWarning() {
+        run(0, "login");
+        provider.reply("/revoke", new Reply(200, "{\"error\": \"invalid_token\"}"));
+
+        assertThat(run(0, "logout")).contains("Logged out").doesNotContain("warning");
+    }
+
+    @Test
     void noOtherClusterReceivesTheLogin() throws Exception {
         run(0, "login");
         Files.copy(folder.resolve("certs/ca.pem"), home.resolve("other.pem"));
