@@ -29,7 +29,7 @@ public final class ConsulProxyServer {
     /** A key may be long, and a filter too. The node has the same limits. */
     private static final int MAX_REQUEST_LINE = 32 << 10;
 
-    private static final int MAX_HEADER_BYTES = 16 << 10;
+    private static final int MAX_HEADER_BYTES = 32 << 10;
 
     final ConsulProxyRoutes routes;
     final LateReads lateReads;
