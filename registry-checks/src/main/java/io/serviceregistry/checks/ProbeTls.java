@@ -43,7 +43,7 @@ public final class ProbeTls {
         return new ProbeTls(verifier, null);
     }
 
-    /** Returns a copy that presents a client certificate. Whoever may define a check can then send requests under its identity. */
+    /** Returns a copy that presents a client certificate. Any caller that may define a check can then send requests under its identity. */
     public ProbeTls withCertificate(KeyManager own) {
         return new ProbeTls(verifier, own);
     }

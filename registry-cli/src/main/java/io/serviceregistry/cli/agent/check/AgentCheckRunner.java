@@ -62,7 +62,7 @@ public final class AgentCheckRunner implements AutoCloseable {
         return start(check, group, status, () -> DEFAULT_TLS, listener);
     }
 
-    /** Starts a health check that gets its TLS settings anew for each connection. */
+    /** Starts a health check that reads its TLS settings again for each connection. */
     public Runnable start(
             CheckDefinition check,
             ProbeGroup group,

@@ -73,7 +73,7 @@ public final class ConsulProxyServer {
                                         new HttpServerCodec(new HttpDecoderConfig()
                                                 .setMaxInitialLineLength(MAX_REQUEST_LINE)
                                                 .setMaxHeaderSize(MAX_HEADER_BYTES)
-                                                // Consul accepts bare line feeds. Forwarded requests are encoded anew.
+                                                // Consul accepts bare line feeds. Forwarded requests are re-encoded.
                                                 .setStrictLineParsing(false)),
                                         new HttpServerExpectContinueHandler(),
                                         new ConsulProxyConnection(ConsulProxyServer.this, channel));
