@@ -15,7 +15,9 @@ import io.serviceregistry.client.WatchQuery;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /** The clients of every API of one node. They do not fail over, so an API that hangs on this node shows as a stalled workload. */
 final class ProtocolWorkloads {
@@ -37,8 +39,10 @@ final class ProtocolWorkloads {
     private final RegistryCluster cluster;
     private final InetSocketAddress dns;
     private final SecureNodeHttpClient http;
+    private final Consumer<String> report;
 
-    ProtocolWorkloads(SoakClusters clusters, String node, int services) {
+    ProtocolWorkloads(SoakClusters clusters, String node, int services, Consumer<String> report) {
+        this.report = report;
         this.node = node;
         this.services = Math.min(services, MAX_READ_SERVICES);
         this.cluster = clusters.local().cluster();
@@ -119,8 +123,13 @@ final class ProtocolWorkloads {
         http.send("DELETE", "/eureka/apps/EUREKA-JOB/" + id, "");
         http.get("/eureka/apps/" + service(number), INSTANCE);
         // As Eureka's client does: a delta every 30 s, and the whole registry only rarely.
-        if (number % 3 == 0) {
-            http.get(number % 60 == 0 ? "/eureka/apps" : "/eureka/apps/delta", "apps__hashcode");
+        if (number % 60 == 0) {
+            long startNanos = System.nanoTime();
+            http.get("/eureka/apps", "apps__hashcode");
+            report.accept(node + " sent the full Eureka list in "
+                    + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) + " ms");
+        } else if (number % 3 == 0) {
+            http.get("/eureka/apps/delta", "apps__hashcode");
         }
     }
 

@@ -133,7 +133,7 @@ public final class SoakCommand extends BenchmarkCommand {
         ProcessFleet fleet = new ProcessFleet(local, clients, workloads, verdict);
         LockAndKeyWorkloads locksAndKeys = new LockAndKeyWorkloads(local, workloads, verdict);
         BackgroundWorkloads.start(clusters, operator, workloads);
-        local.allIds().forEach(id -> new ProtocolWorkloads(clusters, id, services).start(workloads));
+        local.allIds().forEach(id -> new ProtocolWorkloads(clusters, id, services, this::println).start(workloads));
         try {
             sampleAndInjectFaults(clusters, operator, fleet, verdict);
         } finally {
