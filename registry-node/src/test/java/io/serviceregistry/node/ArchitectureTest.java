@@ -123,12 +123,13 @@ class ArchitectureTest {
     }
 
     @ArchTest
-    static final ArchRule onlyTheCoreUsesMutableState = noClasses()
+    static final ArchRule onlyTheCoreUsesMutableState = classes()
             .that()
-            .resideOutsideOfPackages(NODE + "core..state..", NODE + "core.kernel..")
+            .resideInAPackage(NODE + "core..")
+            .and(nameMatching(".*(Domain|Table|Handlers?|ApplyContext|FingerprintedMap)"))
             .should()
-            .dependOnClassesThat(resideInAnyPackage(NODE + "core..")
-                    .and(nameMatching(".*(Domain|Table|Handlers?|ApplyContext|FingerprintedMap)")))
+            .onlyHaveDependentClassesThat()
+            .resideInAnyPackage(NODE + "core..state..", NODE + "core.kernel..")
             .because("only apply changes the state; all other code reads an immutable image");
 
     @ArchTest
