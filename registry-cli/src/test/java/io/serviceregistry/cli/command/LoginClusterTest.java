@@ -11,6 +11,7 @@ import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.Node;
 import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import io.serviceregistry.testkit.TcpProxy;
 import java.io.IOException;
@@ -343,6 +344,7 @@ class LoginClusterTest {
     }
 
     @Test
+    @LongForm
     void aWatchOutlivesItsFirstTokenAndEndsWithTheSession() {
         provider.lifetimeSeconds(6);
         run(0, "login");

@@ -178,6 +178,7 @@ class DiskFaultClusterTest {
 
     /** Each fsync takes as long as the longest election round on fast disks. */
     @Test
+    @LongForm
     void nodesWithSlowDisksReplaceAKilledLeader() {
         String killed = leader();
         List<Strace> slow = new ArrayList<>();

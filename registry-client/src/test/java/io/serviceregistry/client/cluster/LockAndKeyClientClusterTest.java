@@ -21,6 +21,7 @@ import io.serviceregistry.client.lock.LockWatch;
 import io.serviceregistry.client.lock.SessionSummary;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.Shared;
 import io.serviceregistry.testkit.TcpProxy;
 import java.net.InetSocketAddress;
@@ -169,6 +170,7 @@ class LockAndKeyClientClusterTest {
     }
 
     @Test
+    @LongForm
     void lockSurvivesAHungNodeWhileTheOthersAcceptNoNewConnections() {
         List<String> ids = cluster.nodes().ids();
         String otherAddress = "127.0.0.1:" + FreePorts.find(1).get(0);

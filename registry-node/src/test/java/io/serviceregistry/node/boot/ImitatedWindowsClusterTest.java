@@ -3,6 +3,7 @@ package io.serviceregistry.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.internal.file.DurableFiles;
+import io.serviceregistry.node.testkit.LongForm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs an embedded registry in a JVM that reports Windows as its system. Windows could not delete a file that is still open or mapped. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
+@LongForm
 class ImitatedWindowsClusterTest {
     @Test
     void anEmbeddedRegistryRestartsAndLeavesNoFileOpenOrMapped(@TempDir Path directory) throws Exception {

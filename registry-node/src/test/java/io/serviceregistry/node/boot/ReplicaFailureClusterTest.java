@@ -85,6 +85,7 @@ class ReplicaFailureClusterTest {
     }
 
     @Test
+    @LongForm
     void aReplicaServesARebuiltClusterAndOneWithANewIdWithoutASupervisor() throws IOException {
         start(1, 1, "");
         node("r1").register("former");

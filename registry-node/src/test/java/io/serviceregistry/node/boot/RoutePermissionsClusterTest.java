@@ -7,6 +7,7 @@ import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.protocol.consul.ConsulPermissionTable;
 import io.serviceregistry.node.testkit.AuthFixtures;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.RequestScope;
 import io.serviceregistry.node.testkit.RequiredPermission;
 import io.serviceregistry.node.testkit.Team;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the permission tables of the HTTP routes on a voter and a replica. {@link RoutePermissionsTest} also tests their scopes. */
+@LongForm
 class RoutePermissionsClusterTest {
     private final Queue<ApiRequestKind> actions = new ConcurrentLinkedQueue<>();
     private final NodeTestHooks recordingHooks = new NodeTestHooks() {

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.bench.cluster.NetworkNamespaces;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.testkit.NodeProcesses;
@@ -63,6 +64,7 @@ class PartialFailureClusterTest {
 
     /** With these timeouts, the leader appends entries more often than Ratis would check its quorum. */
     @Test
+    @LongForm
     void anIsolatedLeaderStepsDownAndStaysReadyOnlyForTheTimeOfAnElection() {
         try (NetworkNamespaces network = NetworkNamespaces.create(3);
                 NodeProcesses nodes = NodeProcesses.planned(3, directory, network)
