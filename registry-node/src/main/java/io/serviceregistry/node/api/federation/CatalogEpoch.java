@@ -102,11 +102,13 @@ final class CatalogEpoch {
     /**
      * Returns true if the changes of this epoch lead from the watcher's state to the current one.
      *
+     * @param reached the revision of the view that the watcher would get otherwise. This epoch may have advanced since that view, and a
+     *     range that it has coalesced meanwhile must not send the watcher back to it
      * @param permissions the revision of the local permissions if they determine which services the watcher sees, and otherwise 0
      */
-    boolean canResume(ResumePoint point, String visibility, long permissions) {
+    boolean canResume(ResumePoint point, long reached, String visibility, long permissions) {
         long revision = point.revision();
-        if (!hasIdsOf(point) || isCoalesced(revision)) {
+        if (!hasIdsOf(point) || (revision < reached && isCoalesced(revision))) {
             return false;
         }
         if (revision < firstRevision && !remoteName.isEmpty()) {

@@ -196,7 +196,7 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
         long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - startNanos);
         boolean missing = target.revision() < point.revision()
                 && target.from().ageMillis().orElse(Long.MAX_VALUE) < elapsedMillis;
-        return !missing && request.canResume(target.epoch(), point);
+        return !missing && request.canResume(target, point);
     }
 
     /** Returns true if the target shows the service of a watch with failover as it was at a revision. */

@@ -34,9 +34,10 @@ record FederatedWatchRequest(
         return localAuthorizer.findDenial(localViews.get());
     }
 
-    boolean canResume(CatalogEpoch epoch, WatchParameters.ResumePoint point) {
+    boolean canResume(WatchTarget target, WatchParameters.ResumePoint point) {
         // Without a bootstrap id and a tag, the point may belong to another candidate that has the same cluster id.
         boolean anyCluster = failover.isPresent() && point.tag() == 0 && point.foundingId() == 0;
-        return !anyCluster && epoch.canResume(point, visibility, localAuthorizer.unchangedSince());
+        return !anyCluster
+                && target.epoch().canResume(point, target.revision(), visibility, localAuthorizer.unchangedSince());
     }
 }

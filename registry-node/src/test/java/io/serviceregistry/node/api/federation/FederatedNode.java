@@ -21,6 +21,7 @@ import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import io.serviceregistry.node.testkit.ManualScheduler;
+import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.watch.RandomExecutor;
 import io.serviceregistry.node.watch.WatchHub;
 import io.serviceregistry.node.watch.WatchLimits;
@@ -48,6 +49,9 @@ final class FederatedNode {
     final FederationOperations federation;
     long localAgeMillis = 10;
 
+    /** Runs once, when the next watch has chosen the view to start from, but has not started yet. */
+    Runnable beforeNextWatch = () -> {};
+
     FederatedNode(RecordedCluster local, ManualClock clock, RandomExecutor pool, WatchLimits limits) {
         this.local = local;
         this.clock = clock;
@@ -73,7 +77,7 @@ final class FederatedNode {
                 new AuthorizedCatalogReader(reads, admission),
                 hub,
                 mirrors,
-                clock);
+                new WatchClock());
         connect("west", "north");
     }
 
@@ -125,6 +129,22 @@ final class FederatedNode {
         for (int i = 0; i < 5; i++) {
             hub.tick();
             settle();
+        }
+    }
+
+    /** The clock of the watches, which each reads when it is created. */
+    private final class WatchClock implements Clock {
+        @Override
+        public long monotonicNanos() {
+            Runnable action = beforeNextWatch;
+            beforeNextWatch = () -> {};
+            action.run();
+            return clock.monotonicNanos();
+        }
+
+        @Override
+        public long wallMillis() {
+            return clock.wallMillis();
         }
     }
 

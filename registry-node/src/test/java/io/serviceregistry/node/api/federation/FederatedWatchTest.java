@@ -22,6 +22,7 @@ import io.serviceregistry.node.watch.WatchMessage.Resync;
 import io.serviceregistry.node.watch.WatchTooSlowException;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,6 +71,25 @@ class FederatedWatchTest {
         other.settle();
 
         assertThat(watcher.ids()).containsExactly("w-1");
+    }
+
+    @Test
+    void doesNotGoBackIfTheMirrorCoalescesItsRevisionWhileItResumes() {
+        long before = west.revision();
+        west.deregister("orders/w-1");
+        node.follow("west", west.register("orders/w-2"));
+        watcher.openAndSettle(node);
+        List<List<String>> seen = new ArrayList<>();
+        watcher.onUpdate = () -> seen.add(watcher.ids());
+        west.register("orders/w-3");
+
+        other.beforeNextWatch = () -> other.mirror("west")
+                .advance(
+                        west.view(),
+                        List.of(new ChangeSet(west.revision(), 0, List.of(new CoalescedRevisions(before)))));
+        watcher.openAndSettle(other);
+
+        assertThat(seen).containsExactly(List.of("w-2", "w-3"));
     }
 
     @Test
