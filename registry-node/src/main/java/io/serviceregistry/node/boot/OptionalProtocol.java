@@ -21,6 +21,7 @@ import io.serviceregistry.node.protocol.consul.ConsulApiServer;
 import io.serviceregistry.node.protocol.consul.model.ConsulImportValidator;
 import io.serviceregistry.node.protocol.dns.DnsServer;
 import io.serviceregistry.node.protocol.eureka.EurekaContext;
+import io.serviceregistry.node.protocol.eureka.EurekaListPreparer;
 import io.serviceregistry.node.protocol.eureka.EurekaRoutes;
 import io.serviceregistry.node.protocol.eureka.EurekaThreads;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
@@ -124,14 +125,17 @@ sealed interface OptionalProtocol {
             servers.accept(timeout -> thread.shutdownNow());
             return thread;
         };
-        var threads = new EurekaThreads(
-                newThread.apply("eureka"), newThread.apply("eureka-lookups"), newThread.apply("eureka-vips"));
+        var listThread =
+                Executors.newSingleThreadScheduledExecutor(node.threads().apply("eureka"));
+        var threads = new EurekaThreads(listThread, newThread.apply("eureka-lookups"), newThread.apply("eureka-vips"));
         Consumer<EurekaListEntry> forwardToPeers = instance -> {};
         for (ServerUrl url : config.eureka().peers()) {
             EurekaBridge bridge = new EurekaBridge(url, namespace, BridgeRegistryAccess.of(node));
             servers.accept(new BridgeThread(node.threads().apply("eureka"), EurekaBridge.INTERVAL, bridge::runRound));
             forwardToPeers = forwardToPeers.andThen(bridge::forward);
         }
-        return new EurekaRoutes(context, forwardToPeers, node.rpc(), threads);
+        var routes = new EurekaRoutes(context, forwardToPeers, node.rpc(), threads);
+        servers.accept(new EurekaListPreparer(listThread, routes::prepareFullList));
+        return routes;
     }
 }

@@ -29,7 +29,9 @@ class RoutePermissionsClusterTest {
     private final NodeTestHooks recordingHooks = new NodeTestHooks() {
         @Override
         public void onAdmission(ApiCaller caller, ApiRequestKind action) {
-            actions.add(action);
+            if (!caller.equals(ApiCaller.INTERNAL)) {
+                actions.add(action);
+            }
         }
     };
 

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -48,6 +49,7 @@ final class EurekaFetchHandler {
     private record Key(
             EurekaQuery query, EurekaResponseFormat format, boolean gzip, Map<EurekaRegion, VisibilityKey> audience) {}
 
+    private final Executor listThread;
     private final SharedResponseCache lists;
     private final SharedResponseCache lookups;
     private final EurekaVipApplications vipApplications;
@@ -58,7 +60,8 @@ final class EurekaFetchHandler {
 
     /** Creates the handler. {@code maxBytes} limits the caches from which responses are assembled. */
     EurekaFetchHandler(EurekaContext context, EurekaThreads threads, int maxBytes) {
-        this.lists = new SharedResponseCache(threads.lists());
+        this.listThread = threads.lists();
+        this.lists = new SharedResponseCache(listThread);
         this.lookups = new SharedResponseCache(threads.lookups());
         this.vipApplications = new EurekaVipApplications(
                 context.operations().discovery().catalog(), context.namespace(), threads.vips());
@@ -76,6 +79,23 @@ final class EurekaFetchHandler {
             List<EurekaRegionView> regions) {
         return findApplications(query, regions.get(0))
                 .thenCompose(apps -> respond(ctx, query, format, gzip, regions, apps));
+    }
+
+    /**
+     * Encodes the parts of the full JSON list that are not cached, so that a later fetch only encodes the parts that change until then. Does
+     * nothing if the list is too large to stay cached.
+     */
+    CompletableFuture<Void> prepareFullList(EurekaRegionView from) {
+        if (!encoder.canCache((long) from.view().from().view().size() * GZIP_BYTES)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return CompletableFuture.runAsync(
+                () -> {
+                    EurekaQuery.Result all = new EurekaQuery(EurekaQuery.Kind.ALL, "", "")
+                            .evaluate(from, EurekaApplication.all(from), vips, summaries);
+                    var unused = encoder.encode(EurekaQuery.Kind.ALL, all, EurekaResponseFormat.JSON);
+                },
+                listThread);
     }
 
     /** Returns the names of the only applications that can match a query, or empty if it must read all. */

@@ -30,7 +30,7 @@ final class EurekaListEncoder {
     /** Base-2 logarithm of the average section size. With about 256 instances, sections of small applications cut few chunks short. */
     private static final int SECTION_BITS = 8;
 
-    /** Longer than the default, because the full list is fetched rarely and can take seconds to encode. The entries retain no views. */
+    /** Longer than the default, because only one form of the full list is prepared in the background. The entries retain no views. */
     private static final Duration MAX_IDLE = Duration.ofMinutes(5);
 
     private static final int MAX_CHUNK_SIZE = 256;
@@ -56,16 +56,23 @@ final class EurekaListEncoder {
 
     private final BoundedCache<ChunkKey, DeflatedChunk> chunks;
     private final BoundedCache<SectionKey, Section> sections;
+    private final long maxBytesPerCache;
 
     EurekaListEncoder(long maxBytes) {
+        this.maxBytesPerCache = maxBytes / 2;
         this.chunks = BoundedCache.expiring(
                 CacheSweeper.SHARED,
                 MAX_IDLE,
-                maxBytes / 2,
+                maxBytesPerCache,
                 (key, chunk) ->
                         chunk.bytes() + (long) VERSION_BYTES * key.instances().size());
-        this.sections =
-                BoundedCache.expiring(CacheSweeper.SHARED, MAX_IDLE, maxBytes / 2, (key, section) -> section.bytes());
+        this.sections = BoundedCache.expiring(
+                CacheSweeper.SHARED, MAX_IDLE, maxBytesPerCache, (key, section) -> section.bytes());
+    }
+
+    /** Returns true if a full list of this compressed size fits into the cache. */
+    boolean canCache(long bytes) {
+        return bytes <= maxBytesPerCache;
     }
 
     /** Returns the compressed chunks of a response, or an empty list if the requested application or instance does not exist. */

@@ -16,6 +16,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.protocol.eureka.EurekaQuery.Kind;
 import io.serviceregistry.node.protocol.eureka.model.EurekaAppNames;
@@ -94,6 +95,13 @@ public final class EurekaRoutes implements HttpRoutes {
         change(server, PUT, INSTANCE + "/status", call -> instance(call).setOverride(call.statusValue("")));
         change(server, DELETE, INSTANCE + "/status", call -> instance(call).clearOverride(call.statusValue("UNKNOWN")));
         change(server, PUT, INSTANCE + "/metadata", call -> instance(call).addMetadata(call.parameters()));
+    }
+
+    /** Updates the cached parts of the full list. The future fails if the node serves no reads. */
+    public CompletableFuture<Void> prepareFullList() {
+        return completedFuture(ApiCaller.INTERNAL)
+                .thenCompose(node -> regions.read(node, ""))
+                .thenCompose(local -> fetches.prepareFullList(local.views().get(0)));
     }
 
     private CompletableFuture<AggregatedHttpResponse> replicate(EurekaRequest call, JsonNode body) {

@@ -34,6 +34,7 @@ public final class EurekaApiFixture implements AutoCloseable {
     public final AtomicLong leaderTerm = new AtomicLong(1);
     public volatile Consumer<EurekaListEntry> forwardToPeers = entry -> {};
 
+    final EurekaRoutes routes;
     final ExecutorService listThread = Executors.newSingleThreadExecutor();
     private final ExecutorService lookupThread = Executors.newSingleThreadExecutor();
     private final HttpServer server;
@@ -42,15 +43,14 @@ public final class EurekaApiFixture implements AutoCloseable {
         try {
             node = GrpcApiFixture.open();
             context = new EurekaContext("local", "default", node.useCases, node.clock);
+            routes = new EurekaRoutes(
+                    context,
+                    entry -> forwardToPeers.accept(entry),
+                    Runnable::run,
+                    new EurekaThreads(listThread, lookupThread, lookupThread));
             server = new HttpServer(
                     GrpcApiFixture.loopback("eureka.port", 0),
-                    List.of(
-                            new MemoryLimitedResponses(node.responseMemory),
-                            new EurekaRoutes(
-                                    context,
-                                    entry -> forwardToPeers.accept(entry),
-                                    Runnable::run,
-                                    new EurekaThreads(listThread, lookupThread, lookupThread))),
+                    List.of(new MemoryLimitedResponses(node.responseMemory), routes),
                     GrpcApiFixture.LIMITS,
                     CallMetricsRecorder.NONE);
             server.start();

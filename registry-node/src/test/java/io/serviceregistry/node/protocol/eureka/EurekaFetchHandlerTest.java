@@ -2,9 +2,12 @@ package io.serviceregistry.node.protocol.eureka;
 
 import static io.serviceregistry.node.protocol.eureka.EurekaApiFixture.spec;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.management.ThreadMXBean;
+import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
@@ -23,6 +26,7 @@ import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ResponseMemoryFixtures;
 import io.serviceregistry.node.testkit.SeededProperty;
 import java.io.StringReader;
+import java.lang.management.ManagementFactory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +75,7 @@ class EurekaFetchHandlerTest {
     @Test
     void aNodeThatHasNotCaughtUpReturns503() {
         api.node.readiness.notReady(Optional.of("starting"));
+        assertThatThrownBy(api.routes.prepareFullList()::join).hasCauseInstanceOf(NotServingException.class);
         assertThat(client.get("/apps").status()).isEqualTo(503);
     }
 
@@ -100,6 +105,37 @@ class EurekaFetchHandlerTest {
         } finally {
             listBuilt.complete(null);
         }
+    }
+
+    @Test
+    void theFirstFetchOfAPreparedListEncodesOnlyLaterChanges() {
+        IntStream.range(0, 3_000).forEach(i -> api.register(spec("service-" + i / 100 + '/' + i)));
+        long start = bytesAllocatedByListThread();
+        api.routes.prepareFullList().join();
+        long prepared = bytesAllocatedByListThread();
+        api.register(spec("service-7/later"));
+
+        assertThat(client.get("/apps").findValues("instanceId")).hasSize(3_001).contains("later");
+        assertThat(bytesAllocatedByListThread() - prepared).isLessThan((prepared - start) / 4);
+    }
+
+    @Test
+    void aPreparedListDoesNotShowACallerMoreServices() {
+        api.register(spec("orders/a"));
+        api.register(spec("secret/b"));
+        api.apply(AuthFixtures.grant("app", AuthFixtures.rule(AccessVerb.DISCOVER, "orders")));
+        api.apply(new SetClosed(true));
+
+        api.routes.prepareFullList().join();
+
+        EurekaTestClient app = client.with("authorization", "Bearer " + AuthFixtures.token("app"));
+        assertThat(app.get("/apps").findValues("instanceId")).containsExactly("a");
+    }
+
+    private long bytesAllocatedByListThread() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        return CompletableFuture.supplyAsync(threads::getCurrentThreadAllocatedBytes, api.listThread)
+                .join();
     }
 
     @Test
