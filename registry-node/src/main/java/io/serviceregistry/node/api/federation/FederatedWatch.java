@@ -63,6 +63,9 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
 
     private boolean watcherHasState;
 
+    /** When the latest target was requested, counted from the start of this watch. The first target is older than the watch. */
+    private long targetElapsedMillis;
+
     FederatedWatch(
             FederatedWatchRequest request,
             Optional<ResumePoint> resume,
@@ -146,6 +149,7 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
 
     /** Returns the current target, or closes the watch with the error that a new watch would get. */
     private Optional<WatchTarget> findTarget() {
+        targetElapsedMillis = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - startNanos);
         try {
             return Optional.of(request.targets().get());
         } catch (RuntimeException e) {
@@ -193,9 +197,8 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
 
     /** Returns false also if the target was confirmed after this watch started, and still lacks the revision: it was rolled back. */
     private boolean canResume(WatchTarget target, ResumePoint point) {
-        long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - startNanos);
         boolean missing = target.revision() < point.revision()
-                && target.from().ageMillis().orElse(Long.MAX_VALUE) < elapsedMillis;
+                && target.from().ageMillis().orElse(Long.MAX_VALUE) < targetElapsedMillis;
         return !missing && request.canResume(target, point);
     }
 

@@ -136,10 +136,11 @@ final class FederatedNode {
     private final class WatchClock implements Clock {
         @Override
         public long monotonicNanos() {
+            long nanos = clock.monotonicNanos();
             Runnable action = beforeNextWatch;
             beforeNextWatch = () -> {};
             action.run();
-            return clock.monotonicNanos();
+            return nanos;
         }
 
         @Override

@@ -93,6 +93,18 @@ class FederatedWatchTest {
     }
 
     @Test
+    void doesNotGoBackIfTheNodePausesWhileItResumes() {
+        node.follow("west", west.register("orders/w-2"));
+        watcher.openAndSettle(node);
+        other.mirror("west").confirm(clock.monotonicNanos());
+
+        other.beforeNextWatch = () -> clock.jump(Duration.ofSeconds(1));
+        watcher.openAndSettle(other);
+
+        assertThat(watcher.ids()).containsExactly("w-1", "w-2");
+    }
+
+    @Test
     void resyncsIfTheRemoteTurnsOutNotToHaveTheRevision() {
         watcher.openAndSettle(node);
         node.follow("west", new RecordedCluster("west").register("orders/w-1", "orders/lost"));
