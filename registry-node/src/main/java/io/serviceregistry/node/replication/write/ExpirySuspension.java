@@ -59,6 +59,11 @@ public final class ExpirySuspension {
         current = Suspension.NONE;
     }
 
+    /** Restores the allowances for a time in which this node was not the leader. */
+    synchronized void restore(long nanos) {
+        allowances.values().forEach(allowance -> allowance.restore(nanos));
+    }
+
     /** Returns the part of an elapsed interval by which registry time advances. */
     synchronized long elapse(long nanos) {
         long suspendedNanos = 0;
@@ -112,8 +117,13 @@ public final class ExpirySuspension {
             long suspendedNanos = Math.min(nanos, remainingNanos);
             long addedNanos = Math.max(0, suspendedNanos - coveredNanos);
             remainingNanos -= suspendedNanos;
-            usedNanos = Math.max(0, usedNanos + addedNanos - (nanos - suspendedNanos) / RESTORE_DIVISOR);
+            usedNanos += addedNanos;
+            restore(nanos - suspendedNanos);
             return addedNanos;
+        }
+
+        void restore(long inactiveNanos) {
+            usedNanos = Math.max(0, usedNanos - inactiveNanos / RESTORE_DIVISOR);
         }
     }
 }

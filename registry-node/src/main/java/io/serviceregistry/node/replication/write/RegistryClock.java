@@ -31,6 +31,7 @@ final class RegistryClock {
 
     /** Restarts the clock from the time of the last applied entry, at the start of a term. */
     void start(long appliedMillis, long nowNanos) {
+        suspension.restore(Math.max(0, nowNanos - readAtNanos)); // before the first term, the difference is arbitrary
         timeMillis = appliedMillis;
         fractionNanos = 0;
         sleepNanos = 0;

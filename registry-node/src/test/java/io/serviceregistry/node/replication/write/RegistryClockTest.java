@@ -120,6 +120,30 @@ class RegistryClockTest {
         assertThat(registry.healthy("pay")).hasSize(5);
     }
 
+    @Test
+    void aUsedUpAllowanceReturnsWhileTheNodeIsAFollower() {
+        ExpirySuspension suspension = new ExpirySuspension(Duration.ofSeconds(5));
+        RegistryClock suspended = new RegistryClock(TICK_NANOS, suspension);
+        assertThat(secondsOfAnOverloadedTerm(suspended, suspension, 320)).isBetween(15L, 20L);
+
+        nowNanos += Duration.ofMinutes(10).toNanos();
+
+        assertThat(secondsOfAnOverloadedTerm(suspended, suspension, 100)).isBetween(35L, 45L);
+    }
+
+    /** Returns the registry time that passes in a term during which the whole cluster is overloaded. */
+    private long secondsOfAnOverloadedTerm(RegistryClock suspended, ExpirySuspension suspension, int seconds) {
+        long timeMillis = 0;
+        suspended.start(timeMillis, nowNanos);
+        for (int tick = 0; tick < seconds * 20; tick++) {
+            suspension.start(new Suspension(SuspensionCause.CLUSTER_OVERLOAD, List.of("n2"), "n2 is behind"));
+            nowNanos += TICK_NANOS;
+            timeMillis = suspended.read(timeMillis, nowNanos);
+        }
+        suspension.end();
+        return timeMillis / 1_000;
+    }
+
     private long readAfter(long nanos, long appliedMillis) {
         nowNanos += nanos;
         return clock.read(appliedMillis, nowNanos);
