@@ -10,6 +10,14 @@ final class StreamProgressTracer extends ClientStreamTracer.Factory {
     private volatile boolean connected;
     private volatile boolean sent;
 
+    /**
+     * Returns true if the request may reach the node. One that waits behind a full socket is still written after its call has ended, and
+     * gRPC does not distinguish it from one that waits at the stream limit.
+     */
+    boolean mayArrive() {
+        return connected;
+    }
+
     /** Returns true once the request headers have been written to a connection. */
     boolean isSent() {
         return sent;

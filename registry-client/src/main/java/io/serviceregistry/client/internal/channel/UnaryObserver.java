@@ -33,7 +33,7 @@ final class UnaryObserver<R> implements StreamObserver<R> {
     @Override
     public void onError(Throwable error) {
         future.completeExceptionally(new AttemptFailure(
-                explainer.apply(Status.fromThrowable(error)), Status.trailersFromThrowable(error), trace.isSent()));
+                explainer.apply(Status.fromThrowable(error)), Status.trailersFromThrowable(error), trace.mayArrive()));
     }
 
     @Override
