@@ -2,6 +2,7 @@ package io.serviceregistry.bench.soak;
 
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.kv.KeyValueTransaction;
 import io.serviceregistry.client.lock.DistributedLock;
 import io.serviceregistry.client.lock.LockSpec;
 import io.serviceregistry.testkit.Polling;
@@ -15,6 +16,11 @@ final class LockAndKeyWorkloads {
     /** At one key per second, each key lives through at least one fault before it is verified and deleted. */
     private static final int RETAINED_KEYS = 300;
 
+    /** The number of deleted keys that a node remembers. The workload alone would take more than two hours to reach it. */
+    private static final int MAX_TOMBSTONES = 10_000;
+
+    private static final int KEYS_PER_TRANSACTION = 50;
+
     private static final String COUNTER = "counter";
     private static final String PREFIX = "config/";
 
@@ -27,6 +33,7 @@ final class LockAndKeyWorkloads {
     LockAndKeyWorkloads(RegistryCluster cluster, PacedWorkloads workloads, SoakVerdict verdict) {
         this.client = workloads.connect(cluster.client());
         this.verdict = verdict;
+        fillTombstones();
         this.permanentLock = client.locks()
                 .tryAcquire(LockSpec.of("permanent"), Polling.TIMEOUT)
                 .orElseThrow();
@@ -48,6 +55,20 @@ final class LockAndKeyWorkloads {
         readAndVerifyCounter();
         if (client.locks().findHolder(permanentLock.name()).isEmpty()) {
             verdict.fail("expired live lease: the session of the lock " + permanentLock.name());
+        }
+    }
+
+    /** Fills the nodes' table of deleted keys, whose growth during the run would look like a leak. */
+    private void fillTombstones() {
+        for (int first = 0; first < MAX_TOMBSTONES; first += KEYS_PER_TRANSACTION) {
+            KeyValueTransaction puts = client.kv().transaction();
+            KeyValueTransaction deletions = client.kv().transaction();
+            for (int i = first; i < first + KEYS_PER_TRANSACTION; i++) {
+                puts = puts.put("filler/" + i, "");
+                deletions = deletions.delete("filler/" + i);
+            }
+            puts.commit();
+            deletions.commit();
         }
     }
 
