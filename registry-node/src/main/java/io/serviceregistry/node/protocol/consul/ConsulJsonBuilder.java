@@ -99,7 +99,7 @@ public record ConsulJsonBuilder(String datacenter, boolean peer) {
                 .forEach((name, at) ->
                         tagged.putObject(name).put("Address", at.host()).put("Port", at.port()));
         service.ports()
-                .forEach(each -> json.withArrayProperty("Ports")
+                .forEach(each -> json.withArray("Ports")
                         .addObject()
                         .put("Name", each.name())
                         .put("Port", each.port())
