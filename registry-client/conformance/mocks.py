@@ -18,14 +18,20 @@ WATCH = "/v1/watch?namespace=mocks&services=orders&filter=all"
 def check(cluster: Cluster) -> str:
     """A script may omit fields, but each of its fields must have the place and the type that it has on a node."""
     assert sent, "no scripted scenario has run"
-    real = {field for message in [*responses(cluster), *problems(cluster)] for field in fields(message)}
+    received = [*responses(cluster), *problems(cluster)]
+    real = {field for message in received for field in fields(message)}
     scripted = {field for message in sent for field in fields(message) if "of_a_later_release" not in field}
     equal(sorted(scripted - real), [])
     # A healthy node cannot be made to send every error, but this page is generated from its table of errors.
     statuses = dict(re.findall(r"(?m)^\| `(\w+)` \| `\w+`, (\d+)", (CHECKOUT / "docs/reference/errors.md").read_text()))
-    for error in (message["problem"] for message in sent if "problem" in message):
+    statuses |= {error["reason"]: str(error["status"]) for error in errors(received)}
+    for error in errors(sent):
         equal((error["reason"], str(error["status"])), (error["reason"], statuses[error["reason"]]))
     return f"{len(sent)} messages with {len(scripted)} different fields"
+
+
+def errors(messages: list[Json]) -> list[Json]:
+    return [message["problem"] for message in messages if "problem" in message]
 
 
 def fields(value: object, path: str = "") -> Iterator[str]:
@@ -70,6 +76,7 @@ def problems(cluster: Cluster) -> Iterator[Json]:
         "INVALID_FIELD": ("POST", "", {"instance": {"weight": "heavy"}}),
         "INSTANCE_EXISTS": ("POST", "", {"instance": instance("a")["spec"], "if_absent": True}),
         "NOT_FRESH_ENOUGH": ("GET", "?read.consistency=at_least&read.min_revision=999999999", {}),
+        "REQUEST_ENTITY_TOO_LARGE": ("POST", "", {"instance": {"zone": "x" * 2**20}}),
     }
     for reason, (method, query, body) in requests.items():
         status, text = cluster.send(cluster.voters[0], method, f"{SERVICE}/instances{query}", body)
