@@ -121,6 +121,7 @@ public final class ConsulApiServer implements ProtocolServer {
                 new ConsulCallerNodes(
                         config.sharedNodeName(),
                         catalogs,
+                        this::hasLeader,
                         new ConsulWriteRetrier(catalogs, node.clock()),
                         node.operations().registrations(),
                         new RateLimitedLog(LOG::warn, node.clock())));
@@ -172,6 +173,10 @@ public final class ConsulApiServer implements ProtocolServer {
         return waiters.count();
     }
 
+    private boolean hasLeader() {
+        return node.consensus().leaderId().isPresent();
+    }
+
     private long registryMillis() {
         return node.operations().watches().now().state().timeMillis();
     }
@@ -220,7 +225,7 @@ public final class ConsulApiServer implements ProtocolServer {
                 catalogs,
                 waiters,
                 topic -> topic.isWholeCatalog() ? lists : topic.equals(BlockingQueryTopic.NAMES) ? names : lookups,
-                () -> node.consensus().leaderId().isPresent(),
+                this::hasLeader,
                 new ConsulServers(node.cluster()),
                 new ConsulListPacer(node.clock()),
                 node.random());

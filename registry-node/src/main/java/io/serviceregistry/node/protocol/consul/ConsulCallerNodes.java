@@ -6,6 +6,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.RateLimitedLog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
@@ -18,6 +19,7 @@ import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -32,6 +34,7 @@ import java.util.stream.Stream;
 record ConsulCallerNodes(
         String sharedName,
         ConsulCatalogCache catalogs,
+        BooleanSupplier hasLeader,
         ConsulWriteRetrier retrier,
         RegistrationOperations registrations,
         RateLimitedLog log) {
@@ -78,11 +81,21 @@ record ConsulCallerNodes(
         if (subject == null) {
             return operation.handler().apply(placed);
         }
-        if (!sharedName.isEmpty() && isOn(subject, call) && !isOn(subject, placed)) {
-            return operation.handler().apply(call);
+        if (sharedName.isEmpty() || isOn(subject, placed)) {
+            return serveOrWarn(operation, placed, subject);
         }
+        // This node's catalog may lag behind a registration or a move, and the read updates it. If the read fails, the
+        // handler reports the error of its own read.
+        return catalogs.readEvenWithoutQuorum(call.caller(), hasLeader.getAsBoolean(), RequiredPermission.ANY_GRANT)
+                .handle((updated, failure) -> isOn(subject, call) && !isOn(subject, placed))
+                .thenCompose(
+                        earlier -> earlier ? operation.handler().apply(call) : serveOrWarn(operation, placed, subject));
+    }
+
+    private CompletableFuture<HttpResponse> serveOrWarn(
+            ConsulOperation operation, ConsulRequest placed, Subject subject) {
         // A deregistration succeeds without its service. Any other request then fails with an error of this API.
-        boolean removesNothing = call.route().endsWith("/deregister/") && !isOn(subject, placed);
+        boolean removesNothing = placed.route().endsWith("/deregister/") && !isOn(subject, placed);
         return operation.handler().apply(placed).whenComplete((response, failure) -> {
             if (failure == null ? removesNothing : ApiErrors.cause(failure) instanceof ConsulApiException) {
                 warnIfElsewhere(placed, subject);
