@@ -102,7 +102,7 @@ class Systems:
 
     def restart_agent(self, node: str) -> None:
         """Restarts both agents of a host without leaving, and waits until each has synced with its catalog."""
-        self.consuls[node].terminate()
+        self.consuls[node].kill()  # Consul 1.7.3 sometimes logs a SIGTERM and keeps running
         self.agents[node].send_signal(signal.SIGUSR1)  # as `systemctl restart` does
         self.consuls[node].wait()
         self.agents[node].wait()
