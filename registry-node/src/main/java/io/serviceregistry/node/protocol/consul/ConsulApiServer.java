@@ -121,7 +121,6 @@ public final class ConsulApiServer implements ProtocolServer {
                 new ConsulCallerNodes(
                         config.sharedNodeName(),
                         catalogs,
-                        this::hasLeader,
                         new ConsulWriteRetrier(catalogs, node.clock()),
                         node.operations().registrations(),
                         new RateLimitedLog(LOG::warn, node.clock())));
@@ -173,10 +172,6 @@ public final class ConsulApiServer implements ProtocolServer {
         return waiters.count();
     }
 
-    private boolean hasLeader() {
-        return node.consensus().leaderId().isPresent();
-    }
-
     private long registryMillis() {
         return node.operations().watches().now().state().timeMillis();
     }
@@ -225,7 +220,7 @@ public final class ConsulApiServer implements ProtocolServer {
                 catalogs,
                 waiters,
                 topic -> topic.isWholeCatalog() ? lists : topic.equals(BlockingQueryTopic.NAMES) ? names : lookups,
-                this::hasLeader,
+                () -> node.consensus().leaderId().isPresent(),
                 new ConsulServers(node.cluster()),
                 new ConsulListPacer(node.clock()),
                 node.random());

@@ -6,7 +6,6 @@ import com.linecorp.armeria.common.HttpResponse;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.value.MessageEscaper;
-import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.RateLimitedLog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
@@ -19,7 +18,6 @@ import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -34,7 +32,6 @@ import java.util.stream.Stream;
 record ConsulCallerNodes(
         String sharedName,
         ConsulCatalogCache catalogs,
-        BooleanSupplier hasLeader,
         ConsulWriteRetrier retrier,
         RegistrationOperations registrations,
         RateLimitedLog log) {
@@ -81,26 +78,33 @@ record ConsulCallerNodes(
         if (subject == null) {
             return operation.handler().apply(placed);
         }
-        if (sharedName.isEmpty() || isOn(subject, placed)) {
-            return serveOrWarn(operation, placed, subject);
-        }
-        // This node's catalog may lag behind a registration or a move, and the read updates it. If the read fails, the
-        // handler reports the error of its own read.
-        return catalogs.readEvenWithoutQuorum(call.caller(), hasLeader.getAsBoolean(), RequiredPermission.ANY_GRANT)
-                .handle((updated, failure) -> isOn(subject, call) && !isOn(subject, placed))
-                .thenCompose(
-                        earlier -> earlier ? operation.handler().apply(call) : serveOrWarn(operation, placed, subject));
+        return !sharedName.isEmpty() && isOn(subject, call) && !isOn(subject, placed)
+                ? serveById(operation, subject, call, placed)
+                : serveById(operation, subject, placed, call);
     }
 
-    private CompletableFuture<HttpResponse> serveOrWarn(
-            ConsulOperation operation, ConsulRequest placed, Subject subject) {
+    /**
+     * Runs an operation on the {@code expected} node, which was chosen from a catalog that may lag. The operation's own read updates that
+     * catalog. If this reveals the subject on the {@code other} node, the operation runs again there.
+     */
+    private CompletableFuture<HttpResponse> serveById(
+            ConsulOperation operation, Subject subject, ConsulRequest expected, ConsulRequest other) {
         // A deregistration succeeds without its service. Any other request then fails with an error of this API.
-        boolean removesNothing = placed.route().endsWith("/deregister/") && !isOn(subject, placed);
-        return operation.handler().apply(placed).whenComplete((response, failure) -> {
-            if (failure == null ? removesNothing : ApiErrors.cause(failure) instanceof ConsulApiException) {
-                warnIfElsewhere(placed, subject);
-            }
-        });
+        boolean deregisters = expected.route().endsWith("/deregister/");
+        boolean removesNothing = deregisters && !isOn(subject, expected);
+        boolean absentFromOther = !other.node().name().equals(expected.node().name()) && !isOn(subject, other);
+        CompletableFuture<HttpResponse> attempt = operation.handler().apply(expected);
+        return attempt.handle((response, failure) -> {
+                    boolean rejected = failure != null && ApiErrors.cause(failure) instanceof ConsulApiException;
+                    if ((failure == null ? deregisters : rejected) && absentFromOther && isOn(subject, other)) {
+                        return operation.handler().apply(other);
+                    }
+                    if (failure == null ? removesNothing : rejected) {
+                        warnIfElsewhere(expected, subject);
+                    }
+                    return attempt;
+                })
+                .thenCompose(result -> result);
     }
 
     private boolean isOn(Subject subject, ConsulRequest call) {

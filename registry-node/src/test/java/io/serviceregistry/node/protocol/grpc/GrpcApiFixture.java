@@ -147,7 +147,7 @@ public final class GrpcApiFixture implements AutoCloseable {
     public final ManualReadiness readiness = new ManualReadiness();
     public volatile OptionalLong ageMillis = OptionalLong.of(250);
     public volatile List<String> heldServices = List.of("default/payments");
-    volatile Duration lastReadTimeout = Duration.ZERO;
+    public volatile Duration lastReadTimeout = Duration.ZERO;
     /** Runs before each read barrier, to simulate changes that the node learns of only from the leader. */
     public volatile Runnable beforeBarrier = () -> {};
     /** Runs at each admission check, to inject an event between two steps of a call. */
