@@ -13,6 +13,7 @@ import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
@@ -109,7 +110,11 @@ class EurekaFetchHandlerTest {
 
     @Test
     void theFirstFetchOfAPreparedListEncodesOnlyLaterChanges() {
-        IntStream.range(0, 3_000).forEach(i -> api.register(spec("service-" + i / 100 + '/' + i)));
+        // In one log entry, because the fixture checks the whole state after each entry.
+        api.node.log.change(registry -> registry.applyTogether(IntStream.range(0, 3_000)
+                .mapToObj(i ->
+                        Fixtures.register(spec("service-" + i / 100 + '/' + i).build()))
+                .toArray(Command[]::new)));
         long start = bytesAllocatedByListThread();
         api.routes.prepareFullList().join();
         long prepared = bytesAllocatedByListThread();
