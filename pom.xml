@@ -912,7 +912,8 @@
               <outputFormats>CSV,HTML</outputFormats>
               <!-- Only fast tests take part. -->
               <excludedTestClasses>*ClusterTest*,*IntegrationTest*,*SmokeTest*,*Simulation*,*FuzzTest*,*ArchitectureTest,*TestStyleTest</excludedTestClasses>
-              <jvmArgs>${test.jvm.heap},${test.jvm.compiler},-XX:+UseSerialGC,-Dseed=1</jvmArgs>
+              <!-- The autodetection enables PitDiscoveryExtension. -->
+              <jvmArgs>${test.jvm.heap},${test.jvm.compiler},-XX:+UseSerialGC,-Dseed=1,-Djunit.jupiter.extensions.autodetection.enabled=true</jvmArgs>
             </configuration>
             <executions>
               <execution>
