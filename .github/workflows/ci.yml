@@ -45,7 +45,8 @@ jobs:
       matrix:
         lane: ${{ fromJSON(needs.list.outputs.lanes) }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    # The slowest mutation shards need more than an hour of CPU time.
+    timeout-minutes: ${{ startsWith(matrix.lane, 'mutation-rest-') && 180 || 60 }}
     steps:
       - uses: actions/checkout@v6
         with:
