@@ -46,6 +46,10 @@ record ConsulCallerNodes(
                     .isPresent();
         }
 
+        boolean isOn(Optional<ConsulCatalog> catalog, ConsulRequest call) {
+            return catalog.isPresent() && isOn(catalog.get(), call.node().name());
+        }
+
         Stream<ConsulInstance> onAnyNode(ConsulCatalog catalog) {
             return isCheck ? catalog.withCheckOnAnyNode(id) : catalog.withIdOnAnyNode(id);
         }
@@ -78,21 +82,26 @@ record ConsulCallerNodes(
         if (subject == null) {
             return operation.handler().apply(placed);
         }
-        return !sharedName.isEmpty() && isOn(subject, call) && !isOn(subject, placed)
-                ? serveById(operation, subject, call, placed)
-                : serveById(operation, subject, placed, call);
+        Optional<ConsulCatalog> known = catalogs.findCurrent();
+        return !sharedName.isEmpty() && subject.isOn(known, call) && !subject.isOn(known, placed)
+                ? serveById(operation, subject, known, call, placed)
+                : serveById(operation, subject, known, placed, call);
     }
 
     /**
-     * Runs an operation on the {@code expected} node, which was chosen from a catalog that may lag. The operation's own read updates that
-     * catalog. If this reveals the subject on the {@code other} node, the operation runs again there.
+     * Runs an operation on the {@code expected} node, which was chosen from the {@code known} catalog. That may lag, and the operation's
+     * own read updates it. If this reveals the subject on the {@code other} node, the operation runs again there.
      */
     private CompletableFuture<HttpResponse> serveById(
-            ConsulOperation operation, Subject subject, ConsulRequest expected, ConsulRequest other) {
+            ConsulOperation operation,
+            Subject subject,
+            Optional<ConsulCatalog> known,
+            ConsulRequest expected,
+            ConsulRequest other) {
         // A deregistration succeeds without its service. Any other request then fails with an error of this API.
         boolean deregisters = expected.route().endsWith("/deregister/");
-        boolean removesNothing = deregisters && !isOn(subject, expected);
-        boolean absentFromOther = !other.node().name().equals(expected.node().name()) && !isOn(subject, other);
+        boolean removesNothing = deregisters && !subject.isOn(known, expected);
+        boolean absentFromOther = !other.node().name().equals(expected.node().name()) && !subject.isOn(known, other);
         CompletableFuture<HttpResponse> attempt = operation.handler().apply(expected);
         return attempt.handle((response, failure) -> {
                     boolean rejected = failure != null && ApiErrors.cause(failure) instanceof ConsulApiException;
@@ -108,9 +117,7 @@ record ConsulCallerNodes(
     }
 
     private boolean isOn(Subject subject, ConsulRequest call) {
-        return catalogs.findCurrent()
-                .filter(catalog -> subject.isOn(catalog, call.node().name()))
-                .isPresent();
+        return subject.isOn(catalogs.findCurrent(), call);
     }
 
     private static Optional<Subject> findSubject(ConsulRequest call) {
