@@ -106,7 +106,8 @@ record ConsulCallerNodes(
         return attempt.handle((response, failure) -> {
                     boolean rejected = failure != null && ApiErrors.cause(failure) instanceof ConsulApiException;
                     if ((failure == null ? deregisters : rejected) && absentFromOther && isOn(subject, other)) {
-                        return operation.handler().apply(other);
+                        // A blocking query may already have waited.
+                        return operation.handler().apply(other.withoutParameter("hash"));
                     }
                     if (failure == null ? removesNothing : rejected) {
                         warnIfElsewhere(expected, subject);

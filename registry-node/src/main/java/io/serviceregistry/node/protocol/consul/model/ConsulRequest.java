@@ -47,6 +47,11 @@ public record ConsulRequest(
         return new ConsulRequest(context, request, query, caller, other, route, name);
     }
 
+    public ConsulRequest withoutParameter(String parameter) {
+        QueryParams others = query.toBuilder().removeAndThen(parameter).build();
+        return new ConsulRequest(context, request, others, caller, node, route, name);
+    }
+
     public boolean has(String parameter) {
         return query.contains(parameter);
     }
