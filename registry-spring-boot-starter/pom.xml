@@ -177,6 +177,17 @@
             </classpathDependencyExcludes>
           </configuration>
         </plugin>
+        <plugin>
+          <groupId>org.pitest</groupId>
+          <artifactId>pitest-maven</artifactId>
+          <configuration>
+            <classpathDependencyExcludes>
+              <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>
+              <classpathDependencyExclude>org.springframework.cloud:spring-cloud-gateway-server</classpathDependencyExclude>
+              <classpathDependencyExclude>org.springframework.cloud:spring-cloud-gateway-server-mvc</classpathDependencyExclude>
+            </classpathDependencyExcludes>
+          </configuration>
+        </plugin>
       </plugins>
     </pluginManagement>
   </build>

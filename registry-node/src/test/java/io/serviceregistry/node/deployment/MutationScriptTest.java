@@ -84,10 +84,15 @@ class MutationScriptTest {
     @Test
     void aPackageRunsItsOwnTestsUnlessARuleNamesOthers() throws Exception {
         assertThat(run("", "node.lease.state").output())
-                .contains("-pl registry-node", "-DtargetTests=io.serviceregistry.node.lease.* ", "-DcrossModule=false");
+                .contains(
+                        "-pl registry-node",
+                        "-DtargetTests=io.serviceregistry.node.lease.*Test* ",
+                        "-DcrossModule=false");
         assertThat(run("", "node.mirror").output())
                 .contains(
-                        "-pl registry-cli", "-DtargetTests=io.serviceregistry.cli.federation.* ", "-DcrossModule=true");
+                        "-pl registry-cli",
+                        "-DtargetTests=io.serviceregistry.cli.federation.*Test* ",
+                        "-DcrossModule=true");
     }
 
     @Test
