@@ -11,8 +11,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the Consul API next to the REST API on a real cluster. The Consul API is disabled on the third node. */
+/** Tests the Consul API on a real cluster. */
 class ConsulClusterTest {
+    /** The Consul API is disabled on the third node. */
     @Test
     void servesAServiceAcrossNodesAndShadowsNoRestRoute(@TempDir Path directory) throws Exception {
         try (InProcessCluster nodes = new InProcessCluster(
@@ -32,6 +33,28 @@ class ConsulClusterTest {
             assertThat(nodes.routes("n1").stream().filter(route -> route.endsWith("/*") && !ofRest.contains(route)))
                     .contains("/v1/agent/*", "/v1/status/leader/*")
                     .allSatisfy(root -> assertThat(ofRest).noneMatch(route -> isAtOrBelow(route, root)));
+        }
+    }
+
+    /** The second check is not the lease, so only a write restarts it. Nothing else changes the catalog meanwhile. */
+    @Test
+    void aRepeatedRegistrationRestartsEveryTtlCheckInAQuietCluster(@TempDir Path directory) throws Exception {
+        try (InProcessCluster nodes =
+                new InProcessCluster(1, directory, id -> InProcessCluster.QUICK_STOP + "consul: {enabled: true}")) {
+            ClusterHttpClient http = new ClusterHttpClient(nodes);
+            String register = """
+                    PUT n1 /v1/agent/service/register {"Name":"web",
+                    "Checks":[{"TTL":"1h","Status":"passing"},{"TTL":"60s","Status":"passing"}]}""";
+            String checks = "GET n1 /v1/health/checks/web";
+            sendOk(http, register);
+            String registered = sendOk(http, checks);
+
+            await().atMost(Duration.ofMinutes(2)).until(() -> {
+                sendOk(http, register);
+                return !sendOk(http, checks).equals(registered);
+            });
+
+            assertThat(sendOk(http, checks)).contains("passing").doesNotContain("critical");
         }
     }
 

@@ -2,7 +2,6 @@ package io.serviceregistry.node.protocol.consul;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
@@ -257,7 +256,7 @@ public record ConsulRegistrationHandler(
                             && RepeatedRegistration.changesNothing(
                                     stored,
                                     InstanceValidator.spec("instance", draft),
-                                    StateVersion.of(catalog.view()).timeMillis())
+                                    authorized.readView().state().timeMillis())
                     ? renew(call.caller(), stored)
                     : replace(registrations, call.caller(), catalog, draft);
         } catch (FieldValidationException e) {

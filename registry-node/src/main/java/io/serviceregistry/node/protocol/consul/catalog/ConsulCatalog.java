@@ -32,6 +32,7 @@ import org.pcollections.TreePSet;
  * An immutable view of the namespace that the Consul API serves, indexed by Consul's names. Each version is derived incrementally from the
  * previous one.
  *
+ * @param view the state after the last change. Its registry time stands still while nothing changes
  * @param storedNodes the stored Consul nodes by name
  * @param unsynced the services that do not yet reflect the state of their node; see {@link ConsulNodeSynchronizer}
  * @param maintenanceEnds the registry time at which the maintenance mode ends, for each node that has neither an agent nor a service, and
