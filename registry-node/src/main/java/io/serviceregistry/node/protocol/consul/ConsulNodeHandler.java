@@ -7,6 +7,7 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.protocol.common.ConditionalWrites;
 import io.serviceregistry.node.protocol.common.ConsulOriginFields;
@@ -152,22 +153,38 @@ record ConsulNodeHandler(
      */
     CompletableFuture<AuthorizedConsulCatalog> put(
             ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulRegistration node) {
-        String name = node.node().name();
-        Optional<StoredConsulNode> stored = authorized.catalog().findStoredNode(name);
-        boolean empty = !node.node().external()
-                && node.checks().isEmpty()
-                && node.maintenance().equals(ConsulInstanceData.Maintenance.NONE);
-        boolean unchanged = stored.map(
-                        found -> ConsulRegistration.of(found.record()).equals(sorted(node)))
-                .orElse(empty);
-        if (unchanged && authorized.mayWriteNode(name)) {
+        if (needsNoWrite(authorized, node)) {
             return completedFuture(authorized);
         }
-        CompletableFuture<ConsulCatalog> written = empty
+        String name = node.node().name();
+        CompletableFuture<ConsulCatalog> written = isEmpty(node)
                 ? remove(call, authorized, name, () -> completedFuture(true))
                         .thenCompose(done -> synchronizer.syncNode(name))
                 : write(call, authorized, node);
         return written.thenApply(catalog -> new AuthorizedConsulCatalog(catalog, authorized.readView()));
+    }
+
+    /** Adds or replaces a check of the caller's node. Registering the same TTL check again restarts its TTL, and no other. */
+    CompletableFuture<?> putCheck(ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulCheckDefinition check) {
+        ConsulRegistration node = withChecks(current(authorized, call.node()), List.of(check));
+        if (!needsNoWrite(authorized, node)) {
+            return put(call, authorized, node);
+        }
+        StoredConsulNode stored =
+                authorized.catalog().findStoredNode(node.node().name()).orElseThrow();
+        ConsulInstance record = stored.record();
+        ConsulInstance.CheckState state = stored.checks().stream()
+                .filter(each -> each.label().id().equals(check.label().id()))
+                .findAny()
+                .orElseThrow();
+        // An agent runs the timers of its checks itself. Renewing an expired lease would make its check pass again.
+        if (check.ttlMillis() == 0 || stored.hasAgent() || state.status() == CheckStatus.CRITICAL) {
+            return completedFuture(true);
+        }
+        return state.label().hasTimer()
+                ? registrations.update(
+                        onBehalfOf(call), null, record.checkUpdate(state.label(), state.status(), state.output()))
+                : ConditionalWrites.renew(registrations, onBehalfOf(call), record.leaseId());
     }
 
     /** Removes a node if it is stored. {@code first} runs before that, and only if the caller may remove the node. */
@@ -215,6 +232,23 @@ record ConsulNodeHandler(
     private CompletableFuture<?> deregister(ApiCaller caller, Stream<ConsulInstance> listings) {
         return ConsulWriteRetrier.sequentially(
                 listings, listing -> registrations.deregister(caller, null, listing.key(), listing.leaseId()));
+    }
+
+    /** Returns true if the node is unchanged, and the caller has the permission for it. */
+    private static boolean needsNoWrite(AuthorizedConsulCatalog authorized, ConsulRegistration node) {
+        String name = node.node().name();
+        boolean unchanged = authorized
+                .catalog()
+                .findStoredNode(name)
+                .map(found -> ConsulRegistration.of(found.record()).equals(sorted(node)))
+                .orElse(isEmpty(node));
+        return unchanged && authorized.mayWriteNode(name);
+    }
+
+    private static boolean isEmpty(ConsulRegistration node) {
+        return !node.node().external()
+                && node.checks().isEmpty()
+                && node.maintenance().equals(ConsulInstanceData.Maintenance.NONE);
     }
 
     private static ConsulRegistration sorted(ConsulRegistration node) {

@@ -88,20 +88,17 @@ public record ConsulRegistrationHandler(
         if (name.isEmpty()) {
             throw ConsulApiException.invalid("Missing check name: set Name");
         }
-        List<ConsulCheckDefinition> checks =
-                List.of(ConsulCheckDefinition.read(body, name, name, call.node().address(), true));
+        ConsulCheckDefinition check =
+                ConsulCheckDefinition.read(body, name, name, call.node().address(), true);
         return retrier.write(call, authorized -> {
             if (serviceId.isEmpty()) {
-                return nodes.put(
-                        call,
-                        authorized,
-                        ConsulNodeHandler.withChecks(ConsulNodeHandler.current(authorized, call.node()), checks));
+                return nodes.putCheck(call, authorized, check);
             }
             ConsulInstance service = authorized
                     .find(call.node().name(), serviceId)
                     .orElseThrow(() -> ConsulApiException.invalid(
                             "ServiceID " + MessageEscaper.quote(serviceId) + " does not exist"));
-            return addChecks(call, authorized, service, checks);
+            return addChecks(call, authorized, service, List.of(check));
         });
     }
 

@@ -95,6 +95,34 @@ class ConsulRepeatedRegistrationTest {
     }
 
     @Test
+    void aRepeatedNodeCheckRestartsOnlyItsOwnTtlAndDoesNotReviveIt() throws Exception {
+        String disk = "agent/check/register {'Name':'disk','TTL':'10s','Status':'passing'}";
+        String load = "agent/check/register {'Name':'load','TTL':'1h','Status':'passing'}";
+        List.of(SERVICE + '}', disk, load).forEach(agent::put);
+        long index = agent.index("health/service/web");
+
+        for (int i = 0; i < 20; i++) {
+            agent.advanceAndExpire(Duration.ofSeconds(6));
+            agent.put(disk);
+        }
+        assertThat(agent.serviceIds("health/service/web?passing")).containsExactly("web");
+        assertThat(agent.index("health/service/web")).isEqualTo(index);
+
+        for (int i = 0; i < 20; i++) {
+            agent.advanceAndExpire(Duration.ofSeconds(6));
+            agent.put(load);
+        }
+        agent.put(disk);
+        assertThat(agent.findValues("CheckID", "health/state/critical")).containsExactly("disk");
+    }
+
+    @Test
+    void aRepeatedCheckOfANodeWithAnAgentChangesNoIndex() {
+        assertRepetitionChangesNothing(
+                "agent/heartbeat {'TTL':'1h'}", "agent/check/register {'Name':'disk','TTL':'24h','Status':'passing'}");
+    }
+
+    @Test
     void aRepetitionRestartsTheDelayAfterWhichACriticalServiceIsRemoved() {
         String registration = SERVICE + ",'Check':{'TCP':'h:1','Interval':'3s','DeregisterCriticalServiceAfter':'1m'}}";
         agent.put(registration);

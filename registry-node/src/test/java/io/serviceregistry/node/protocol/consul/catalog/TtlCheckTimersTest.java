@@ -59,6 +59,22 @@ class TtlCheckTimersTest {
     }
 
     @Test
+    void aRepeatedRegistrationRestartsTheTimerOfANodeCheck() throws Exception {
+        String load = "agent/check/register {'Name':'load','TTL':'10s','Status':'warning'}";
+        agent.put("agent/check/register {'Name':'disk','TTL':'1h','Status':'passing'}");
+        agent.put(load);
+        timers.tick(catalog());
+        advance(9, catalog());
+        agent.put(load);
+        timers.tick(catalog());
+
+        advance(9, catalog());
+        assertThat(agent.findValues("CheckID", "health/state/warning")).containsExactly("load");
+        advance(2, catalog());
+        assertThat(agent.findValues("CheckID", "health/state/critical")).contains("load");
+    }
+
+    @Test
     void aCheckDoesNotExpireWhileRegistryTimeIsStopped() {
         clock.advance(Duration.ofMinutes(1));
 
@@ -91,10 +107,14 @@ class TtlCheckTimersTest {
         assertThat(precise.nanosToNextExpiry(7)).isEqualTo(7);
     }
 
-    private CheckStatus statusAfter(int seconds, ConsulCatalog view) {
+    private void advance(int seconds, ConsulCatalog view) {
         clock.advance(Duration.ofSeconds(seconds));
         registryMillis += seconds * 1_000L;
         timers.tick(view);
+    }
+
+    private CheckStatus statusAfter(int seconds, ConsulCatalog view) {
+        advance(seconds, view);
         return agent.spec("web").findCheck("ttl-2").orElseThrow().status();
     }
 
