@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.serviceregistry</groupId>
     <artifactId>registry-parent</artifactId>
-    <version>1.3.0-SNAPSHOT</version>
+    <version>1.3.0</version>
   </parent>
 
   <artifactId>registry-spring-boot-starter</artifactId>

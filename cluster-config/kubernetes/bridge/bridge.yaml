@@ -67,7 +67,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: bridge
-          image: service-registry:1.3.0-SNAPSHOT
+          image: service-registry:1.3.0
           command: [registryctl, kubernetes]
           args:
             - --cluster=kubernetes
