@@ -6,7 +6,7 @@
 
   <groupId>io.serviceregistry</groupId>
   <artifactId>registry-parent</artifactId>
-  <version>1.3.0</version>
+  <version>2.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Service registry</name>

@@ -7,7 +7,7 @@
   <!-- Has no parent, so that it manages only the registry's own modules and the Protobuf runtime. -->
   <groupId>io.serviceregistry</groupId>
   <artifactId>registry-bom</artifactId>
-  <version>1.3.0</version>
+  <version>2.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Service registry: versions</name>

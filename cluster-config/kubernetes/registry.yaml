@@ -145,7 +145,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: service-registry }
       containers:
         - name: node
-          image: service-registry:1.3.0
+          image: service-registry:2.0.0-SNAPSHOT
           args: [/etc/registry/node.yaml]
           envFrom:
             # Exists once the cluster has been bootstrapped, and forbids another bootstrap. See docs/operations/deploy.md.

@@ -67,7 +67,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: bridge
-          image: service-registry:1.3.0
+          image: service-registry:2.0.0-SNAPSHOT
           command: [registryctl, kubernetes]
           args:
             - --cluster=kubernetes
