@@ -52,7 +52,7 @@ class PackageScriptsTest {
             echo 'build_distribution() { :; }' >.mvn/distribution.sh
             echo 'echo 0123abcd' >.mvn/commit
                 echo '<version>1</version>' >pom.xml
-            touch {README,SECURITY,CONTRIBUTING}.md LICENSE NOTICE registry-{node,cli}/target/dist/lib/registry-a-1.jar
+            touch {README,CHANGELOG,SECURITY,CONTRIBUTING}.md LICENSE NOTICE registry-{node,cli}/target/dist/lib/registry-a-1.jar
             cp bin/systemctl registry-node/bin/registry-node
             cp bin/systemctl registry-cli/bin/registryctl
             export SOURCE_DATE_EPOCH=1700000000
