@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  * Access to the compatibility baselines of past releases, in {@code src/test/resources/released} of each module. Lists of names are shared
  * by all releases; data files are in one folder per release.
  *
- * <p>The files are written only with {@code -Dreleased.write=RELEASE}, by the code of that release. See docs/internals/releasing.md.
+ * <p>The files are written only with {@code -Dreleased.write=RELEASE}, by the code of that release. A name may be removed by hand; see
+ * docs/internals/releasing.md.
  */
 public final class Released {
     private static final Path FOLDER = Path.of("src/test/resources/released");

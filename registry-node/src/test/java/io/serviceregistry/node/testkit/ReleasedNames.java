@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Checks lists of released names on which external programs depend, stored one per line in {@link Released} files. Names may be added, but
- * never removed.
+ * Checks lists of released names on which external programs depend, stored one per line in {@link Released} files. A name leaves its list
+ * only together with an upgrade step in the changelog.
  */
 public final class ReleasedNames {
     private static final Pattern INTERNAL_TYPE = Pattern.compile(
@@ -27,7 +27,7 @@ public final class ReleasedNames {
             Released.write(file, String.join("\n", all) + '\n');
         }
         assertThat(current)
-                .as("what was released, in %s: programs written against it go on working", Released.file(file))
+                .as("names in %s (to remove one, give its upgrade step in CHANGELOG.md)", Released.file(file))
                 .containsAll(of(file));
     }
 

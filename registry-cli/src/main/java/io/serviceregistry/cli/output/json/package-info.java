@@ -1,4 +1,4 @@
-/** The JSON output of commands. It is a stable interface, documented in {@code docs/reference/cli.md}: keys may be added, but never renamed. */
+/** The JSON output of commands. Scripts depend on its keys, which {@code docs/reference/cli.md} documents. */
 @NullMarked
 package io.serviceregistry.cli.output.json;
 
