@@ -11,6 +11,7 @@ import io.serviceregistry.cli.output.text.NodeStatusFormatter;
 import io.serviceregistry.client.Member;
 import io.serviceregistry.client.NewMember;
 import io.serviceregistry.client.NodeDetails;
+import io.serviceregistry.internal.port.DefaultPorts;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -80,37 +81,59 @@ public final class MembersCliCommand extends CommandGroup {
             })
     public static final class Add extends CliCommand {
 
-        @Parameters(index = "0", paramLabel = "NODE", description = "Node id.")
-        private String node = "";
+        @Parameters(
+                index = "0",
+                paramLabel = "NODE=HOST",
+                description = "Node id and host. The host may be omitted if --grpc, --peer and --raft are given.")
+        private String nodeAndHost = "";
 
         @Option(
                 names = "--grpc",
-                required = true,
                 paramLabel = "HOST:PORT",
-                description = "The node's gRPC address for clients.")
+                description = "The node's gRPC address for clients. Default: HOST:7401.")
         private String grpc = "";
 
         @Option(
                 names = "--peer",
-                required = true,
                 paramLabel = "HOST:PORT",
-                description = "The node's address for requests from other nodes.")
+                description = "The node's address for requests from other nodes. Default: HOST:7701.")
         private String peer = "";
 
-        @Option(names = "--raft", required = true, paramLabel = "HOST:PORT", description = "The node's Raft address.")
+        @Option(
+                names = "--raft",
+                paramLabel = "HOST:PORT",
+                description = "The node's Raft address. Default: HOST:7601.")
         private String raft = "";
 
         @Option(
                 names = "--http",
                 paramLabel = "HOST:PORT",
-                description = "The node's HTTP address, if HTTP is enabled.")
+                description = "The node's HTTP address. Default: HOST:7501.")
         private String http = "";
 
         @Override
         protected void execute() {
-            NewMember member = new NewMember(node, grpc, peer, raft, http);
+            NewMember member = member();
+            String node = member.nodeId();
             new MembershipChangeRunner(session).run(node, Goal.VOTES, client -> client.addMember(member));
             session.print(WriteResultJson.empty().put("member", node), "Added " + node + ": it is now a voter.");
+        }
+
+        private NewMember member() {
+            String[] parts = nodeAndHost.split("=", 2);
+            if (parts.length == 1) {
+                if (grpc.isEmpty() || peer.isEmpty() || raft.isEmpty()) {
+                    throw new IllegalArgumentException(nodeAndHost + " has no host (expected: " + nodeAndHost
+                            + "=HOST, or --grpc, --peer and --raft)");
+                }
+                return new NewMember(nodeAndHost, grpc, peer, raft, http);
+            }
+            return new NewMember(
+                    parts[0],
+                    grpc.isEmpty() ? DefaultPorts.address(parts[1], DefaultPorts.GRPC) : grpc,
+                    peer.isEmpty() ? DefaultPorts.address(parts[1], DefaultPorts.PEER) : peer,
+                    raft.isEmpty() ? DefaultPorts.address(parts[1], DefaultPorts.RAFT) : raft,
+                    http.isEmpty() ? DefaultPorts.address(parts[1], DefaultPorts.HTTP) : http);
         }
     }
 

@@ -115,7 +115,7 @@ public record ClusterConfig(String id, List<ClusterMember> members, String confi
                 underscores.""");
         section.required(ConfigKeys.MEMBERS, Setting.Type.MEMBERS, """
                 The voting [members](configuration.md#list-the-members): 1, 3 or 5. Each has an id, which must never be reused for another
-                node, and the addresses at which other nodes and clients reach it.""");
+                node, and the host at which other nodes and clients reach it.""");
         return new ClusterConfig(values.text("cluster.id"), members.get());
     }
 }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.config.cluster;
 
+import io.serviceregistry.internal.port.DefaultPorts;
 import java.util.Locale;
 
 /**
@@ -8,13 +9,23 @@ import java.util.Locale;
  */
 public enum PortType {
     /** The port for gRPC clients. */
-    GRPC,
+    GRPC(DefaultPorts.GRPC),
     /** The port for requests from other nodes. */
-    PEER,
+    PEER(DefaultPorts.PEER),
     /** The port of the Raft transport. */
-    RAFT,
+    RAFT(DefaultPorts.RAFT),
     /** The optional port for HTTP clients. */
-    HTTP;
+    HTTP(DefaultPorts.HTTP);
+
+    private final int defaultPort;
+
+    PortType(int defaultPort) {
+        this.defaultPort = defaultPort;
+    }
+
+    public int defaultPort() {
+        return defaultPort;
+    }
 
     /** Returns the name of this port in configuration files, data files and schemas. */
     public String key() {
