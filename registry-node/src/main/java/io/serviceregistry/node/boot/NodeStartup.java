@@ -40,7 +40,7 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks, 
     /** See {@link Node#start}, and {@link ClusterJoiner#await} for {@code listenTime}. */
     Node run(Duration listenTime) throws StartException {
         LOG.info("Starting node {}, version {}", config.node().id(), NodeVersion.CURRENT);
-        NodeTls tls = loadTlsAndWarn(config);
+        NodeTls tls = checkAndLoadTls(config);
         DataDirectory directory = config.node().replica().isPresent()
                 ? ReplicaDataDirectory.open(config)
                 : DataDirectory.open(
@@ -116,17 +116,11 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks, 
         return new Node(new NodeComponents(resources, new ReplicaComponents(resources, clusterId, lineage)));
     }
 
-    /** Loads the certificates, and logs the warnings about the configuration. */
-    static NodeTls loadTlsAndWarn(NodeConfig config) throws StartException {
+    /** Logs the warnings about the configuration, applies the {@link SecurityCheck}, and loads the certificates. */
+    static NodeTls checkAndLoadTls(NodeConfig config) throws StartException {
         config.warnings().forEach(LOG::warn);
-        NodeTls tls = new NodeTls(config, new SystemClock());
-        if (tls.status().plaintextBeyondLoopback()) {
-            LOG.warn(
-                    "tls.mode is {}: this node accepts plaintext on a non-loopback address, so anyone who can"
-                            + " reach its ports can read and modify all data",
-                    tls.mode().configValue());
-        }
-        return tls;
+        SecurityCheck.require(config);
+        return new NodeTls(config, new SystemClock());
     }
 
     private IdentityMonitor identityMonitor(DataDirectory directory, LocalMembership membership, NodeTls tls)

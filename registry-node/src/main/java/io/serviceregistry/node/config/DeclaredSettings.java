@@ -13,7 +13,9 @@ import java.util.TreeSet;
 /** All settings in the order of their declaration, collected by reading a configuration that has only the required keys. */
 final class DeclaredSettings {
     static final List<SettingsSection> SECTIONS;
-    static final SortedSet<String> SECTION_NAMES = new TreeSet<>();
+
+    /** The names at the top level of a file: those of the sections, and the keys that are in none. */
+    static final SortedSet<String> TOP_LEVEL_NAMES = new TreeSet<>();
 
     /** The default value of each key. Empty if the key is required, or unset by default. */
     static final Map<String, String> DEFAULTS = new LinkedHashMap<>();
@@ -25,7 +27,7 @@ final class DeclaredSettings {
         NodeConfig.read(values, () -> MemberListParser.fromVariable("a=a:1,a:2,a:3"), List::of, List::of);
         SECTIONS = values.sections();
         for (Setting setting : values.settings()) {
-            SECTION_NAMES.add(setting.section());
+            TOP_LEVEL_NAMES.add(setting.section().isEmpty() ? setting.key() : setting.section());
             DEFAULTS.put(setting.key(), setting.defaultValue());
         }
     }

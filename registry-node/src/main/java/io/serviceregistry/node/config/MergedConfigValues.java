@@ -90,8 +90,12 @@ final class MergedConfigValues {
     }
 
     private void readSection(String name, JsonNode section) {
-        if (!DeclaredSettings.SECTION_NAMES.contains(name)) {
-            throw ConfigKeys.unknownKey(name, DeclaredSettings.SECTION_NAMES);
+        if (!DeclaredSettings.TOP_LEVEL_NAMES.contains(name)) {
+            throw ConfigKeys.unknownKey(name, DeclaredSettings.TOP_LEVEL_NAMES);
+        }
+        if (DeclaredSettings.DEFAULTS.containsKey(name)) {
+            readKey(name, section);
+            return;
         }
         if (section.isNull()) {
             return; // all keys of the section are commented out

@@ -35,13 +35,17 @@ import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.TrustedProxies;
 import io.serviceregistry.node.config.value.TypedConfigReader;
 import io.serviceregistry.node.core.common.ClusterSettings;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
  * The complete configuration of one node.
  *
+ * @param insecure true if the operator accepts that the node runs without TLS or access control
  * @param compatApis every API that can have a port of its own, whether or not it is enabled
  * @param effectiveSettings one line for each key, without secrets, for display
  * @param inputWarnings one-line warnings about ambiguous or suspicious values, for the log
@@ -63,6 +67,7 @@ public record NodeConfig(
         KeyValueConfig kv,
         FederationConfig federation,
         LimitsConfig limits,
+        boolean insecure,
         TlsConfig tls,
         AuthConfig auth,
         WebUiConfig ui,
@@ -78,6 +83,8 @@ public record NodeConfig(
         List<CompatApiConfig> compatApis,
         List<String> effectiveSettings,
         List<String> inputWarnings) {
+    public static final String INSECURE = "insecure";
+
     public NodeConfig {
         inputWarnings = List.copyOf(inputWarnings);
         boolean isReplica = node.replica().isPresent();
@@ -124,6 +131,7 @@ public record NodeConfig(
                 KeyValueConfig.read(values),
                 FederationConfig.read(values),
                 LimitsConfig.read(values),
+                readInsecure(values),
                 TlsConfig.read(values),
                 AuthConfig.read(values),
                 WebUiConfig.read(values),
@@ -141,6 +149,12 @@ public record NodeConfig(
                 inputWarnings.get());
     }
 
+    private static boolean readInsecure(TypedConfigReader values) {
+        return values.section("", "Running without security", "").flag(INSECURE, false, """
+                Lets the node start without `tls.mode: required` and `auth.mode: closed`, although it
+                [needs them](../operations/security.md). Anyone who can reach its ports can then read and change all data.""");
+    }
+
     public TrustedProxies proxies() {
         return auth.proxies();
     }
@@ -150,9 +164,27 @@ public record NodeConfig(
         return node.replica().or(() -> cluster.find(node.id())).orElseThrow();
     }
 
-    /** Returns the address to which this node binds for one of its advertised addresses. */
+    /**
+     * Returns the address to which this node binds for one of its advertised addresses. No member on another machine can use a loopback
+     * address for peers or Raft, so {@code node.bind-host} does not open such a port to the network.
+     */
     public HostPort bind(HostPort advertised) {
-        return node.bindHost().isEmpty() ? advertised : advertised.withHost(node.bindHost());
+        boolean staysOnLoopback = HostPort.isLoopback(advertised.host())
+                && !HostPort.isLoopback(node.bindHost())
+                && node.replica().isEmpty()
+                && (advertised.equals(self().peer()) || advertised.equals(self().raft()));
+        return node.bindHost().isEmpty() || staysOnLoopback ? advertised : advertised.withHost(node.bindHost());
+    }
+
+    /** Returns an address on which this node listens and that is not known to be a loopback address. Blocks to resolve host names. */
+    public Optional<HostPort> findListenerBeyondLoopback() {
+        return self().addresses().byPort().values().stream()
+                .map(this::bind)
+                .filter(bound -> {
+                    InetAddress resolved = new InetSocketAddress(bound.host(), bound.port()).getAddress();
+                    return resolved == null || !resolved.isLoopbackAddress();
+                })
+                .findFirst();
     }
 
     /** Returns the cluster-wide settings that this node proposes when it is the leader. */
@@ -176,14 +208,6 @@ public record NodeConfig(
         if (voters % 2 == 0) {
             warnings.add("cluster.members: " + voters + " members tolerate no more failures than " + (voters - 1)
                     + " would (recommended: 1, 3 or 5)");
-        }
-        if (!tls.mode().acceptsTls()) {
-            tls.findKeyWithFile()
-                    .ifPresent(key -> warnings.add(key + " is set, but tls.mode is off: nothing is encrypted"));
-        }
-        if (auth.enforced() && tls.mode().acceptsPlaintext()) {
-            warnings.add("auth.mode is closed, but tls.mode is not required: the peer and raft ports accept"
-                    + " unauthenticated requests");
         }
         if (auth.proxyProtocolSources().networks().stream().anyMatch(network -> network.prefixBits() == 0)) {
             warnings.add("auth.proxy-protocol-sources includes all addresses: a caller that reaches this node directly"

@@ -55,12 +55,12 @@ final class SettingConflicts {
                 .flatMap(member -> Stream.of(member.peer().host(), member.raft().host()))
                 .toList();
         if (config.cluster().members().size() > 1
-                && hosts.stream().anyMatch(SettingConflicts::isLoopback)
+                && hosts.stream().anyMatch(HostPort::isLoopback)
                 && hosts.stream().anyMatch(SettingConflicts::isRoutable)) {
             warnings.add(
                     "cluster.members: only some peer and raft addresses are loopback addresses, which members on other machines cannot reach");
         }
-        if (isLoopback(config.node().bindHost())
+        if (HostPort.isLoopback(config.node().bindHost())
                 && config.self().addresses().byPort().values().stream()
                         .anyMatch(address -> isRoutable(address.host()))) {
             warnings.add(
@@ -105,7 +105,7 @@ final class SettingConflicts {
         if (api.enabled()
                 && upstreams.anyMatch(upstream -> upstream.port() == own.port()
                         && (canonical(upstream.host()).equals(canonical(own.host()))
-                                || (onAllInterfaces && isLoopback(upstream.host()))))) {
+                                || (onAllInterfaces && HostPort.isLoopback(upstream.host()))))) {
             warnings.add(key + " names this node's own address " + own + " (expected: another server)");
         }
     }
@@ -150,12 +150,6 @@ final class SettingConflicts {
         return host.equalsIgnoreCase("localhost")
                 ? "127.0.0.1"
                 : CidrBlock.findAddress(host).map(InetAddress::getHostAddress).orElse(host.toLowerCase(Locale.ROOT));
-    }
-
-    private static boolean isLoopback(String host) {
-        return CidrBlock.findAddress(canonical(host))
-                .filter(InetAddress::isLoopbackAddress)
-                .isPresent();
     }
 
     private static boolean isRoutable(String host) {

@@ -22,7 +22,7 @@ public final class TlsStatusFormatter {
 
     private TlsStatusFormatter() {}
 
-    /** Returns each node's TLS mode and days until certificate expiry, then any warnings. Empty if all use plaintext on loopback only. */
+    /** Returns each node's TLS mode and days until certificate expiry, then any warning. Empty if TLS is off on all nodes. */
     public static List<String> lines(ClusterStatusReport report, Instant now, ColorMode style) {
         Map<String, TlsStatus> nodes = new LinkedHashMap<>();
         for (MemberStatusReport member : report.members()) {
@@ -45,11 +45,6 @@ public final class TlsStatusFormatter {
         if (!expiring.isEmpty()) {
             lines.add(warning + "certificates with less than " + EXPIRY_WARNING.toDays() + " days left: " + expiring
                     + ". Renew the certificate or its CA; the node's log names the one that expires.");
-        }
-        String plaintext = ids(nodes, TlsStatus::plaintextBeyondLoopback);
-        if (!plaintext.isEmpty()) {
-            lines.add(warning + "plaintext connections are accepted on non-loopback addresses by " + plaintext
-                    + "; see docs/operations/security.md.");
         }
         return lines;
     }

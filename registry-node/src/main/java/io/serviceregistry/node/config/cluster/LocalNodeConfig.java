@@ -58,7 +58,7 @@ public record LocalNodeConfig(
                 dataDir,
                 section.text(ConfigKeys.BIND_HOST, "", """
                         The host to listen on. If empty, the node listens on the hosts of its addresses in `cluster.members`. Use `0.0.0.0`
-                        for all interfaces, as in a container."""),
+                        for all interfaces, as in a container. A `peer` or `raft` address on loopback stays there."""),
                 section.text(ZONE, "", """
                         The availability zone, such as eu-1a. If a health check fails on this node, the node asks a second node to confirm
                         the failure, and prefers a node in another zone."""),

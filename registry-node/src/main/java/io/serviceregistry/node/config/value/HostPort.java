@@ -1,5 +1,6 @@
 package io.serviceregistry.node.config.value;
 
+import io.serviceregistry.internal.CidrBlock;
 import io.serviceregistry.internal.LastKnownHostResolver;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,6 +36,14 @@ public record HostPort(String host, int port) {
             throw new ConfigException(key, text, SYNTAX);
         }
         return new HostPort(form.group(1) == null ? form.group(2) : form.group(1), port);
+    }
+
+    /** Returns true for {@code localhost} and for a loopback IP address. Resolves no host name. */
+    public static boolean isLoopback(String host) {
+        return host.equalsIgnoreCase("localhost")
+                || CidrBlock.findAddress(host)
+                        .filter(InetAddress::isLoopbackAddress)
+                        .isPresent();
     }
 
     public HostPort withHost(String otherHost) {

@@ -30,8 +30,9 @@ public record Setting(
         ISSUERS
     }
 
+    /** Returns the name of the key's section, which is empty for a key at the top level of the file. */
     public String section() {
-        return key.substring(0, key.indexOf('.'));
+        return key.substring(0, Math.max(0, key.indexOf('.')));
     }
 
     /** Returns the key without its section. */

@@ -4,13 +4,11 @@ import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.SslContext;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.section.TlsConfig;
-import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.time.Clock;
-import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
@@ -57,9 +55,7 @@ public final class NodeTls {
             throw new StartException(ExitCode.CONFIG, String.valueOf(e.getMessage()), e);
         }
         this.plaintextBeyondLoopback = config.mode().acceptsPlaintext()
-                && !node.self().addresses().byPort().values().stream()
-                        .map(node::bind)
-                        .allMatch(NodeTls::isLoopback);
+                && node.findListenerBeyondLoopback().isPresent();
     }
 
     public NodeTlsMode mode() {
@@ -155,10 +151,5 @@ public final class NodeTls {
         } catch (SSLPeerUnverifiedException e) {
             return Optional.empty();
         }
-    }
-
-    private static boolean isLoopback(HostPort address) {
-        InetSocketAddress bound = new InetSocketAddress(address.host(), address.port());
-        return !bound.isUnresolved() && bound.getAddress().isLoopbackAddress();
     }
 }
