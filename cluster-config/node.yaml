@@ -13,13 +13,15 @@ cluster:
   # underscores.
   id: local
   # The voting members (docs/reference/configuration.md#list-the-members): 1, 3 or 5. Each has an id, which must never
-  # be reused for another node, and the addresses at which other nodes and clients reach it.
+  # be reused for another node, and the host at which other nodes and clients reach it.
   members:
     - id: n1
-      grpc: "127.0.0.1:7401"  # for gRPC clients
-      http: "127.0.0.1:7501"  # for HTTP clients; optional
-      peer: "127.0.0.1:7701"  # for requests from other nodes
-      raft: "127.0.0.1:7601"  # for Raft: expose it to the other nodes only
+      host: 127.0.0.1
+      # Each of these addresses overrides its default:
+      # grpc: "127.0.0.1:7401"  # for gRPC clients
+      # http: "127.0.0.1:7501"  # for HTTP clients
+      # peer: "127.0.0.1:7701"  # for requests from other nodes
+      # raft: "127.0.0.1:7601"  # for Raft
 
 # This node.
 node:
@@ -29,7 +31,7 @@ node:
   # expansion: `~` and `$HOME` are rejected.
   data-dir: data/n1
   # The host to listen on. If empty, the node listens on the hosts of its addresses in `cluster.members`. Use `0.0.0.0`
-  # for all interfaces, as in a container.
+  # for all interfaces, as in a container. A `peer` or `raft` address on loopback stays there.
   bind-host: ""
   # The availability zone, such as eu-1a. If a health check fails on this node, the node asks a second node to confirm
   # the failure, and prefers a node in another zone.
@@ -50,9 +52,9 @@ membership:
   # This requires that a majority of the members responds. The setting must be true on that member and on the leader.
   # See Replace a lost disk (docs/operations/members.md#replace-a-lost-disk).
   auto-replace: false  # true or false
-  # Nodes with empty data directories may create a new cluster (docs/operations/members.md#bootstrap-a-cluster). Set it
-  # to false after the first start.
-  allow-bootstrap: true  # true or false
+  # For disposable clusters: whenever all members have empty data directories and this setting, they create a new
+  # cluster without `registryctl cluster bootstrap` (docs/operations/members.md#bootstrap-a-cluster).
+  allow-bootstrap: false  # true or false
 
 # Read replicas.
 replicas:
@@ -223,6 +225,11 @@ limits:
   # The maximum number of connections from one IP address, capped at 90% of the total limit. Behind a proxy, all clients
   # share one address, unless the proxy uses the PROXY protocol.
   max-connections-per-address: 100000  # 1 to 10000000
+
+# Running without security.
+# Lets the node start without `tls.mode: required` and `auth.mode: closed`, although it needs them
+# (docs/operations/security.md). Anyone who can reach its ports can then read and change all data.
+insecure: false  # true or false
 
 # TLS. These settings apply to all ports but DNS. See Security (docs/operations/security.md). All files are in PEM
 # format.

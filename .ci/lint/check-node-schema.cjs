@@ -17,7 +17,7 @@ samples.forEach(([file, config]) => accept(file, config));
 
 for (const text of [
   'lease:', 'lease: {tick: , grace: 1m30s}', 'kv: {enabled: Yes, max-keys: "1_000", max-size: 1.5Mi}', 'log: {level: WARN}',
-  'tls: {mode: false}', 'dns: {domain: [a, b], port: ""}', 'node: {id: 1}',
+  'tls: {mode: false}', 'dns: {domain: [a, b], port: ""}', 'node: {id: 1}', 'insecure: true', 'cluster: {members: [{id: a, host: b}]}',
 ]) accept(text, yaml.load(text));
 
 for (const text of [

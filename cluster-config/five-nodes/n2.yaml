@@ -1,5 +1,5 @@
-# Node 2 of 5 on one machine; ../node.yaml explains every key. On separate machines, replace 127.0.0.1 with the
-# host name or address at which the other nodes and the clients reach each member.
+# Node 2 of 5 on one machine; ../node.yaml explains every key. Once all nodes have started, run
+# `registryctl cluster bootstrap --address 127.0.0.1:7401`. For separate machines, use `registryctl cluster init`.
 cluster:
   id: local
   members:

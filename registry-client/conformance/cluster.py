@@ -23,6 +23,8 @@ from sessions import BALANCER_ADDRESSES, BALANCERS, URI, Driver, Session
 NODES = ["n1", "n2", "n3"]
 CERTS = WORK / "certs"
 CA = CERTS / "ca.pem"
+# As variables, which earlier releases ignore if they do not know them.
+DISPOSABLE = {"REGISTRY_INSECURE": "true", "REGISTRY_MEMBERSHIP_ALLOW_BOOTSTRAP": "true"}
 
 
 def new_token(name: str) -> tuple[Path, str]:
@@ -67,7 +69,7 @@ class Cluster:
 
     def launch(self, node: str, checkout: Path = CHECKOUT) -> None:
         command = self.command(node, checkout)
-        self.running[node] = Process(node, command, {"JDK_JAVA_OPTIONS": "-Xmx256m -XX:TieredStopAtLevel=1"})
+        self.running[node] = Process(node, command, {"JDK_JAVA_OPTIONS": "-Xmx256m -XX:TieredStopAtLevel=1", **DISPOSABLE})
 
     def command(self, node: str, checkout: Path = CHECKOUT) -> list[object]:
         (file := WORK / f"{node}.yaml").write_text(json.dumps(self._configuration(node), default=str))

@@ -98,7 +98,7 @@ class Cluster:
 
     def __init__(self, settings=None, **variables):
         self.settings = settings or {}
-        self.variables = variables
+        self.variables = {"REGISTRY_INSECURE": "true", "REGISTRY_MEMBERSHIP_ALLOW_BOOTSTRAP": "true"} | variables
         self.running = {}
         for node in self.HOSTS:
             self.start(node)

@@ -18,6 +18,7 @@ import io.serviceregistry.client.internal.model.ClientTrafficMapper;
 import io.serviceregistry.client.internal.model.ClientWeightMapper;
 import io.serviceregistry.client.internal.route.HomeRouter;
 import io.serviceregistry.proto.v1.AddMemberRequest;
+import io.serviceregistry.proto.v1.BootstrapClusterResponse;
 import io.serviceregistry.proto.v1.DrainResponse;
 import io.serviceregistry.proto.v1.ExtendHoldRequest;
 import io.serviceregistry.proto.v1.FinalizeUpgradeRequest;
@@ -370,6 +371,11 @@ public final class AsyncRegistryClient {
     public CompletableFuture<AnswerHeader> replaceMember(String nodeId) {
         var request = ReplaceMemberRequest.newBuilder().setNodeId(nodeId).build();
         return calls().replaceMember(request).thenApply(response -> header(response.getHeader()));
+    }
+
+    /** Creates the cluster; see {@link RegistryClient#bootstrapCluster}. */
+    public CompletableFuture<Boolean> bootstrapCluster() {
+        return calls().bootstrapCluster().thenApply(BootstrapClusterResponse::getCreated);
     }
 
     /** Finalizes an upgrade; see {@link RegistryClient#finalizeUpgrade}. */

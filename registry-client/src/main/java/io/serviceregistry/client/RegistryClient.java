@@ -530,6 +530,15 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
+     * Creates a new, empty cluster from nodes that have no data. Returns false, and changes nothing, if the cluster exists.
+     *
+     * @throws UnavailableException unless all configured members can reach each other
+     */
+    public boolean bootstrapCluster() {
+        return join(async.bootstrapCluster(), true);
+    }
+
+    /**
      * Raises a held feature level to the highest supported one, and returns it. Afterwards, no member can be rolled back. Idempotent.
      *
      * @throws MembershipRefusedException unless all members respond and support the same level

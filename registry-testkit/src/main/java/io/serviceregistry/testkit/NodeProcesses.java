@@ -279,7 +279,8 @@ public class NodeProcesses implements AutoCloseable {
         Path config = writeConfig(id);
         List<String> command = new ArrayList<>(program.command("--config", config.toString()));
         command.addAll(List.of(arguments));
-        processes.put(id, ServerProcess.start(id, environment.command(id, command), directory, logFile(id)));
+        Map<String, String> variables = DisposableCluster.environment(Unchecked.get(() -> Files.readString(config)));
+        processes.put(id, ServerProcess.start(id, environment.command(id, command), variables, directory, logFile(id)));
         return process(id);
     }
 

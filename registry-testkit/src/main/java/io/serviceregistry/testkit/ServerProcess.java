@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,9 +44,16 @@ public final class ServerProcess implements AutoCloseable {
      * @param output the file to which standard output and standard error are appended
      */
     public static ServerProcess start(String name, List<String> command, Path directory, Path output) {
+        return start(name, command, Map.of(), directory, output);
+    }
+
+    /** Starts a process with additional environment variables. */
+    public static ServerProcess start(
+            String name, List<String> command, Map<String, String> environment, Path directory, Path output) {
         try {
-            Process process = new ProcessBuilder(command)
-                    .directory(directory.toFile())
+            ProcessBuilder builder = new ProcessBuilder(command);
+            builder.environment().putAll(environment);
+            Process process = builder.directory(directory.toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
                     .start();

@@ -21,9 +21,12 @@ final class NodeConfigFile {
         Path operators = new LocalOperatorToken(folder.certs()).operators();
         String auth = plan.secure() ? "auth:\n  mode: closed\n  operators: " + quoted(operators.toString()) + '\n' : "";
         String checks = "checks:\n  allow: loopback\n"; // a local cluster's services run on loopback too
+        // The cluster is disposable and on loopback, so it may have TLS without access control.
+        String disposable =
+                "membership:\n  allow-bootstrap: true\n" + (plan.tls() && !plan.secure() ? "insecure: true\n" : "");
         Files.writeString(
                 folder.config(),
-                yaml(plan, node, folder.data()) + tls + auth + checks + apis(plan, node, System.getenv()));
+                yaml(plan, node, folder.data()) + disposable + tls + auth + checks + apis(plan, node, System.getenv()));
     }
 
     /**

@@ -32,7 +32,7 @@ import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.Node;
 import io.serviceregistry.node.config.NodeConfig;
-import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import java.io.IOException;
 import java.io.InputStream;
@@ -87,14 +87,14 @@ class AgentClusterTest {
         ports = FreePorts.find(4);
         agent = new AgentProcess(folder.resolve("a"), address(), "200ms");
         agent.define("edited", "check: {command: 'echo fine$REGISTRY_SECRET', timeout: 1m}");
-        config = NodeConfigLoader.parse(
+        config = NodeConfigs.disposable(
                 """
             cluster:
               id: test
               members: [{id: n1, grpc: "%s", http: "127.0.0.1:%d", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d"}]
             node: {id: n1, data-dir: "%s"}
             lease: {grace: 1m}
-            """.formatted(address(), ports.get(1), ports.get(2), ports.get(3), folder.resolve("data")), Map.of());
+            """.formatted(address(), ports.get(1), ports.get(2), ports.get(3), folder.resolve("data")));
         node = Node.start(config, new RecordingFaultHandler());
         client = RegistryClient.builder()
                 .addresses(address())

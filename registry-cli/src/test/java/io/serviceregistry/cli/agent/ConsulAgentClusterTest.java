@@ -31,8 +31,8 @@ import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.internal.tls.ClientCertificateAndKey;
 import io.serviceregistry.internal.tls.PemCertificateReader;
 import io.serviceregistry.node.boot.Node;
-import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import io.serviceregistry.testkit.TcpProxy;
 import java.io.IOException;
@@ -48,7 +48,6 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -517,7 +516,7 @@ class ConsulAgentClusterTest {
             consul: {enabled: %s, port: %d}
             """.formatted(
                         members, index + 1, folder.resolve("data-" + index), index < 2, index == 0 ? ports.get(12) : 0);
-        NODES[index] = Node.start(NodeConfigLoader.parse(yaml, Map.of()), new RecordingFaultHandler());
+        NODES[index] = Node.start(NodeConfigs.disposable(yaml), new RecordingFaultHandler());
         return NODES[index];
     }
 

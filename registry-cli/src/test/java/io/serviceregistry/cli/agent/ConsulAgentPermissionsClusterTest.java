@@ -7,8 +7,8 @@ import io.serviceregistry.cli.testkit.RunningCommand;
 import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.Node;
-import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,7 +16,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,8 +46,7 @@ class ConsulAgentPermissionsClusterTest {
             auth: {mode: closed, operators: "~/operators"}
             consul: {enabled: true}
             """.formatted(address, ports.get(1), ports.get(2), ports.get(3));
-        node = Node.start(
-                NodeConfigLoader.parse(yaml.replace("~", folder.toString()), Map.of()), new RecordingFaultHandler());
+        node = Node.start(NodeConfigs.disposable(yaml.replace("~", folder.toString())), new RecordingFaultHandler());
         eventually().untilAsserted(() -> asRoot("token create host --allow register:h1 --out ~/host.token"));
         asRoot("token create app --allow register:pay --allow register:h1 --out ~/app.token");
         Files.writeString(folder.resolve("consul.hcl"), "node_name = \"h1\"");

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.cli.testkit.StubConsul;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.Node;
-import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -107,7 +106,7 @@ class ConsulAgentTakeoverClusterTest {
             consul: {enabled: true, bridge: "%s"}
             """.formatted(
                         ports.get(0), ports.get(1), ports.get(2), ports.get(3), folder.resolve("data"), consul.url());
-        node = Node.start(NodeConfigLoader.parse(yaml, Map.of()), new RecordingFaultHandler());
+        node = Node.start(NodeConfigs.disposable(yaml), new RecordingFaultHandler());
     }
 
     private String get(String path) throws IOException {

@@ -13,8 +13,8 @@ import io.serviceregistry.client.Token;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.Node;
 import io.serviceregistry.node.boot.SharedFederation;
-import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import io.serviceregistry.node.testkit.Shared;
 import java.io.IOException;
@@ -71,8 +71,7 @@ class AccessCommandsClusterTest {
                 auth: {operators: "~/operators"}
                 consul: {enabled: true, port: %d}
                 """.formatted(address, ports.get(1), ports.get(2), ports.get(4), ports.get(3));
-        node = Node.start(
-                NodeConfigLoader.parse(yaml.replace("~", folder.toString()), Map.of()), new RecordingFaultHandler());
+        node = Node.start(NodeConfigs.disposable(yaml.replace("~", folder.toString())), new RecordingFaultHandler());
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> run(0, "access close" + ANA));
     }
 

@@ -9,7 +9,7 @@ import io.serviceregistry.cli.testkit.RecordingTerminal;
 import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.Node;
-import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,8 +81,8 @@ class CertsCommandClusterTest {
             node: {id: n1, data-dir: "~/data"}
             tls: {mode: required, cert: "~/certs/n1/node.pem", key: "~/certs/n1/node.key", ca: "~/certs/n1/ca.pem", reload-every: 1s}
             """.formatted(ports.get(0), ports.get(1), ports.get(2));
-        Node node = Node.start(
-                NodeConfigLoader.parse(yaml.replace("~", folder.toString()), Map.of()), new RecordingFaultHandler());
+        Node node =
+                Node.start(NodeConfigs.disposable(yaml.replace("~", folder.toString())), new RecordingFaultHandler());
         try {
             int port = ports.get(0);
             for (String step : List.of("prepare", "switch", "finish")) {

@@ -10,8 +10,8 @@ import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.Node;
-import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import io.serviceregistry.testkit.TcpProxy;
 import java.io.IOException;
@@ -137,8 +137,8 @@ class LoginClusterTest {
                         mode,
                         provider.issuer(),
                         provider.issuer());
-        nodes.add(Node.start(
-                NodeConfigLoader.parse(yaml.replace("~", folder.toString()), Map.of()), new RecordingFaultHandler()));
+        nodes.add(
+                Node.start(NodeConfigs.disposable(yaml.replace("~", folder.toString())), new RecordingFaultHandler()));
         return address;
     }
 

@@ -12,7 +12,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import io.serviceregistry.internal.port.FreePorts;
-import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.URI;
@@ -28,7 +28,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
@@ -225,7 +224,7 @@ class PermissionsInABrowser {
                 """.formatted(
                         member(0), member(1), member(2), id, directory.resolve(id), directory.resolve("operators"));
         FutureTask<Node> start = new FutureTask<>(
-                () -> Node.start(NodeConfigLoader.parse(yaml, Map.of()), (kind, what, cause) -> faults.add(what)));
+                () -> Node.start(NodeConfigs.disposable(yaml), (kind, what, cause) -> faults.add(what)));
         new Thread(start).start();
         return start;
     }

@@ -1,9 +1,13 @@
 package io.serviceregistry.node.boot;
 
+import io.serviceregistry.node.api.error.NotServingException;
+import io.serviceregistry.node.api.operation.BootstrapOperation;
+import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.identity.IdentityHeader;
+import io.serviceregistry.node.membership.BootstrapConsent;
 import io.serviceregistry.node.membership.ClusterBootstrap;
 import io.serviceregistry.node.membership.DiskReplacementRequester;
 import io.serviceregistry.node.membership.LocalMembership;
@@ -47,6 +51,8 @@ final class ClusterJoiner {
     private final NodeTls tls;
     private final LocalMembership membership;
     private final WaitingNode waiting;
+    private final AuthServices auth;
+    private final BootstrapOperation requests;
     private final Clock clock = new SystemClock();
 
     private final DiskReplacementRequester replacement;
@@ -54,11 +60,13 @@ final class ClusterJoiner {
     /** The peer addresses of members that have called this node, and that an outdated {@code cluster.members} lacks. */
     private final Map<String, HostPort> unlisted = new ConcurrentHashMap<>();
 
-    ClusterJoiner(NodeConfig config, NodeTls tls, LocalMembership membership, WaitingNode waiting) {
+    ClusterJoiner(NodeConfig config, NodeTls tls, LocalMembership membership, WaitingNode waiting, AuthServices auth) {
         this.config = config;
         this.tls = tls;
         this.membership = membership;
         this.waiting = waiting;
+        this.auth = auth;
+        this.requests = new BootstrapOperation(auth);
         this.replacement = new DiskReplacementRequester(
                 config.cluster(),
                 membership,
@@ -73,23 +81,25 @@ final class ClusterJoiner {
      * @param listenTime how long the node listens for calls before it creates an empty cluster, in case its member list is outdated
      */
     void await(Duration listenTime) throws IOException, PortInUseException, InterruptedException {
-        if (!config.membership().allowBootstrap()) {
-            membership.forbidBootstrap();
+        if (config.membership().allowBootstrap()) {
+            membership.setConsent(BootstrapConsent.ALWAYS);
         }
         Duration delay = membership.info().record().isRestored() ? Duration.ZERO : listenTime;
-        if (delay.isZero() && tryBootstrap(List.of())) {
+        if (delay.isZero() && tryBootstrap(List.of(), Optional.empty())) {
             return; // single-node cluster
         }
         Map<String, HostPort> listed = new TreeMap<>();
         config.cluster().members().forEach(member -> listed.put(member.id(), member.peer()));
         listed.remove(config.node().id());
         try (MembershipGrpcClient peers = connect(listed)) {
-            waiting.await(this::onCall, waited -> {
+            waiting.await(this::onCall, Optional.of(requests), waited -> {
                 if (membership.phase() != NodeMembershipPhase.NEW) {
                     return true;
                 }
+                auth.operators().reload(); // the operator may have to correct the file before the bootstrap
                 List<MembershipInfo> peerStates = withUnlisted(queryPeers(peers, listed.keySet()));
-                return (waited.compareTo(delay) >= 0 || hasMember(peerStates)) && tryBootstrap(peerStates);
+                return (waited.compareTo(delay) >= 0 || hasMember(peerStates))
+                        && tryBootstrap(peerStates, requests.poll());
             });
         }
         LOG.info(
@@ -104,7 +114,7 @@ final class ClusterJoiner {
                 && ClusterConfig.isValidId(nodeId)
                 && unlisted.size() < MAX_UNLISTED) {
             IdentityHeader.parse(header).flatMap(IdentityHeader::findAddress).ifPresent(address -> {
-                membership.forbidBootstrap();
+                membership.setConsent(BootstrapConsent.NEVER);
                 unlisted.put(nodeId, address);
                 replacement.addTarget(nodeId, address);
             });
@@ -127,10 +137,18 @@ final class ClusterJoiner {
         }
     }
 
-    private boolean tryBootstrap(List<MembershipInfo> peerStates) throws IOException {
-        ClusterBootstrap.Decision decision = ClusterBootstrap.decide(membership.info(), peerStates);
+    private boolean tryBootstrap(List<MembershipInfo> peerStates, Optional<BootstrapOperation.Request> request)
+            throws IOException {
+        ClusterBootstrap.Decision decision =
+                ClusterBootstrap.decide(membership.info(), peerStates, request.isPresent());
         if (decision instanceof ClusterBootstrap.Bootstrap found) {
             membership.bootstrap(found.bootstrapNodes());
+            if (request.isPresent()) {
+                LOG.info(
+                        "Bootstrapping the cluster at the request of {}",
+                        request.get().caller().describe());
+                request.get().result().complete(!membership.info().record().isRestored());
+            }
             return true;
         }
         boolean outsider = decision instanceof ClusterBootstrap.AwaitInvitation;
@@ -143,7 +161,16 @@ final class ClusterJoiner {
             replacement.poll();
             advice = replacementStatus() + advice;
         }
-        updateReason(reasonOf(decision) + (advice.isEmpty() ? "" : " (" + advice + ')'), outsider);
+        String reason = reasonOf(decision) + (advice.isEmpty() ? "" : " (" + advice + ')');
+        if (request.isEmpty()) {
+            updateReason(reason, outsider);
+        } else if (outsider) {
+            request.get().result().complete(false);
+        } else {
+            request.get()
+                    .result()
+                    .completeExceptionally(new NotServingException(NotServingException.Reason.NOT_READY, reason));
+        }
         return false;
     }
 

@@ -175,6 +175,8 @@ public final class EmbeddedRegistry implements AutoCloseable {
             node:
               id: n1
               data-dir: "%s"
+            membership:
+              allow-bootstrap: true
             raft:
               election-timeout-min: 150ms
               election-timeout-max: 300ms

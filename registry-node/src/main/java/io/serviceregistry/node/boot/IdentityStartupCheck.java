@@ -60,7 +60,7 @@ record IdentityStartupCheck(
                 .forEach(CompletableFuture::join);
         Duration delay = voters.size() == 1 ? listenTime : Duration.ZERO;
         if (!mayStart(voters) || !delay.isZero()) {
-            waiting.await(monitor.identity(), waited -> {
+            waiting.await(monitor.identity(), Optional.empty(), waited -> {
                 awaitResponses(monitor.poll(probes.keySet()).values());
                 return mayStart(voters) && waited.compareTo(delay) >= 0;
             });

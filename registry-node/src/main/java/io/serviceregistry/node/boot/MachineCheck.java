@@ -35,13 +35,6 @@ record MachineCheck(NodeConfig config, long heapBytes, Consumer<String> warnings
 
     private void checkDataDirectory(Path directory) {
         String subject = "node.data-dir: " + directory;
-        if (!config.membership().allowBootstrap()
-                && config.cluster().members().size() == 1
-                && Files.notExists(directory.resolve("raft"))) {
-            warnings.accept(
-                    subject
-                            + " has no data and membership.allow-bootstrap is false, so the only member cannot create a cluster");
-        }
         try {
             FileStore store = Files.getFileStore(nearestExisting(directory));
             if (VOLATILE_OR_REMOTE.matcher(store.type()).matches()) {

@@ -47,6 +47,7 @@ final class NodeCdsTrainingRun {
             - {id: n1, grpc: "127.0.0.1:%d", http: "127.0.0.1:%d", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d"}
             - {id: n2, grpc: "127.0.0.1:%d", http: "127.0.0.1:%d", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d"}
             - {id: n3, grpc: "127.0.0.1:%d", http: "127.0.0.1:%d", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d"}
+        membership: {allow-bootstrap: true}
         # A comment, as in every real file.
         """;
 

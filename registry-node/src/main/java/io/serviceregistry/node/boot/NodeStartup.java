@@ -86,7 +86,7 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks, 
         try {
             boolean isNew = membership.phase() == NodeMembershipPhase.NEW;
             if (isNew) {
-                new ClusterJoiner(config, tls, membership, waiting).await(listenTime);
+                new ClusterJoiner(config, tls, membership, waiting, auth).await(listenTime);
             }
             identities = identityMonitor(directory, membership, tls);
             if (!isNew || membership.info().record().isRestored()) {

@@ -2,6 +2,7 @@ package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.error.NotServingException;
+import io.serviceregistry.node.api.operation.BootstrapOperation;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.identity.IdentityCheck;
 import io.serviceregistry.node.membership.LocalMembership;
@@ -73,8 +74,12 @@ final class WaitingNode {
                         config, Runtime.getRuntime().maxMemory()));
     }
 
-    /** Waits without a timeout. The peer port stays open until {@link #close}. */
-    void await(IdentityCheck identity, Condition condition)
+    /**
+     * Waits without a timeout. The peer port stays open until {@link #close}.
+     *
+     * @param bootstrap receives the requests for a bootstrap; empty unless the data directory is empty
+     */
+    void await(IdentityCheck identity, Optional<BootstrapOperation> bootstrap, Condition condition)
             throws IOException, PortInUseException, InterruptedException {
         close();
         PortQuotas quotas = PortQuotas.of(config, clock);
@@ -95,7 +100,7 @@ final class WaitingNode {
             Duration waited = Duration.ZERO;
             while (!condition.isMet(waited)) {
                 if (clientServers.isEmpty() && waited.compareTo(FAST_POLL_PERIOD) >= 0) {
-                    clientServers = clientServers(quotas);
+                    clientServers = clientServers(quotas, bootstrap);
                     for (ProtocolServer server : clientServers) {
                         server.start();
                     }
@@ -140,7 +145,7 @@ final class WaitingNode {
     }
 
     /** Returns a server for every client port, with HTTP last, so that all ports respond once a health probe succeeds. */
-    private List<ProtocolServer> clientServers(PortQuotas quotas) {
+    private List<ProtocolServer> clientServers(PortQuotas quotas, Optional<BootstrapOperation> bootstrap) {
         HttpServersBuilder http = new HttpServersBuilder(config, tls, quotas);
         http.add(() -> List.of(new NodeHealthRoutes(this::status, Optional::empty)));
         for (var protocol : OptionalProtocol.enabledIn(config, OptionalProtocol.OnHttp.class)) {
@@ -152,7 +157,8 @@ final class WaitingNode {
                 this::notReady,
                 OptionalProtocol.enabledIn(config, OptionalProtocol.OnGrpc.class).stream()
                         .map(protocol -> protocol.waiting().apply(this::notReady))
-                        .toList()));
+                        .toList(),
+                bootstrap));
         for (var protocol : OptionalProtocol.enabledIn(config, OptionalProtocol.OnSocket.class)) {
             ListenerSettings port = ListenerSettings.forProtocol(config, protocol.api(), tls, quotas);
             ResponseMemoryPool responses = ComponentSettingsMapper.responseBudget(Runnable::run, clock);

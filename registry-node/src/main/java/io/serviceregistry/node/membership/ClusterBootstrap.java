@@ -1,6 +1,5 @@
 package io.serviceregistry.node.membership;
 
-import io.serviceregistry.node.config.cluster.MembershipConfig;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -22,7 +21,7 @@ import java.util.stream.Stream;
  *   <li>if a member lists another directory for this node, or none, the cluster was bootstrapped without it: it waits to be added;
  *   <li>nodes bootstrap together only if none was restored from a backup, or all were restored to the same state;
  *   <li>if no node has bootstrapped yet, all configured members must respond first, since a missing one may belong to an existing cluster;
- *   <li>any one node can forbid the bootstrap of an empty cluster.
+ *   <li>an empty cluster needs the {@link BootstrapConsent} of every node.
  * </ul>
  *
  * <p>Has no side effects.
@@ -44,8 +43,12 @@ public final class ClusterBootstrap {
     /** The cluster was bootstrapped without this data directory, so the node must wait to be added. {@code reason} is human-readable. */
     public record AwaitInvitation(String reason) implements Decision {}
 
-    /** Returns the next step for the new node {@code self}, given the states of the other nodes that responded. */
-    public static Decision decide(MembershipInfo self, Collection<MembershipInfo> responses) {
+    /**
+     * Returns the next step for the new node {@code self}, given the states of the other nodes that responded.
+     *
+     * @param requested true if an operator is requesting the bootstrap from this node
+     */
+    public static Decision decide(MembershipInfo self, Collection<MembershipInfo> responses, boolean requested) {
         List<MembershipInfo> bootstrapNodes = responses.stream()
                 .filter(other -> other.record().phase() != NodeMembershipPhase.NEW)
                 .toList();
@@ -65,7 +68,7 @@ public final class ClusterBootstrap {
             }
         }
         return bootstrapNodes.isEmpty()
-                ? bootstrapTogether(self, responses)
+                ? withConsent(self, responses, requested)
                 : new Bootstrap(bootstrapNodes.get(0).record().bootstrapNodes());
     }
 
@@ -76,17 +79,27 @@ public final class ClusterBootstrap {
                 : "starts with an empty registry";
     }
 
-    private static Decision bootstrapTogether(MembershipInfo self, Collection<MembershipInfo> responses) {
-        List<String> forbidding = Stream.concat(Stream.of(self), responses.stream())
-                .filter(MembershipInfo::forbidsBootstrap)
-                .map(MembershipInfo::nodeId)
-                .sorted()
-                .toList();
-        if (!forbidding.isEmpty() && !self.record().isRestored()) {
-            return new Wait("the data directory is empty, and a bootstrap is forbidden on "
-                    + String.join(", ", forbidding) + ": check node.data-dir and its volume, or restart with "
-                    + MembershipConfig.ALLOW_BOOTSTRAP + ": true to create a new, empty cluster");
+    private static Decision withConsent(MembershipInfo self, Collection<MembershipInfo> responses, boolean requested) {
+        Decision decision = bootstrapTogether(self, responses);
+        if (self.record().isRestored()) {
+            return decision; // the restore was the operator's request
         }
+        List<MembershipInfo> nodes =
+                Stream.concat(Stream.of(self), responses.stream()).toList();
+        for (MembershipInfo node : nodes) {
+            if (node.consent() == BootstrapConsent.NEVER) {
+                return new Wait("the data directory is empty, and an existing cluster has called " + node.nodeId());
+            }
+        }
+        if (requested || nodes.stream().allMatch(node -> node.consent() == BootstrapConsent.ALWAYS)) {
+            return decision;
+        }
+        return new Wait("the data directory is empty. If the node has had data, check node.data-dir and its volume."
+                + " To create a new, empty cluster, run 'registryctl cluster bootstrap'"
+                + (decision instanceof Wait wait ? " (" + wait.reason() + ')' : ""));
+    }
+
+    private static Decision bootstrapTogether(MembershipInfo self, Collection<MembershipInfo> responses) {
         SortedMap<String, String> all = new TreeMap<>();
         all.put(self.nodeId(), self.record().incarnation());
         for (MembershipInfo other : responses) {

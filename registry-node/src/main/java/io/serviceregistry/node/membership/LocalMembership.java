@@ -14,7 +14,7 @@ public final class LocalMembership {
     private final String nodeId;
     private final List<String> configured;
     private final MembershipStore store;
-    private volatile boolean forbidsBootstrap;
+    private volatile BootstrapConsent consent = BootstrapConsent.ON_REQUEST;
 
     /**
      * @param configured the ids of the configured members, including this node
@@ -27,7 +27,7 @@ public final class LocalMembership {
 
     /** Returns the identity and membership state that this node reports to other nodes. */
     public MembershipInfo info() {
-        return new MembershipInfo(nodeId, new TreeSet<>(configured), store.current(), forbidsBootstrap);
+        return new MembershipInfo(nodeId, new TreeSet<>(configured), store.current(), consent);
     }
 
     public VoterId voterId() {
@@ -35,9 +35,9 @@ public final class LocalMembership {
         return new VoterId(nodeId, record.joinIndex(), record.incarnation());
     }
 
-    /** Prevents this node, and the nodes that query it, from bootstrapping an empty cluster. Not persisted. */
-    public void forbidBootstrap() {
-        forbidsBootstrap = true;
+    /** Sets the condition under which this node, and the nodes that query it, bootstrap an empty cluster. Not persisted. */
+    public void setConsent(BootstrapConsent newConsent) {
+        consent = newConsent;
     }
 
     /**

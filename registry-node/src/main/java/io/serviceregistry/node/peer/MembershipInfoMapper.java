@@ -1,6 +1,7 @@
 package io.serviceregistry.node.peer;
 
 import io.serviceregistry.node.mapper.ProtoEnumMapper;
+import io.serviceregistry.node.membership.BootstrapConsent;
 import io.serviceregistry.node.membership.MembershipInfo;
 import io.serviceregistry.node.membership.MembershipRecord;
 import io.serviceregistry.node.membership.NodeMembershipPhase;
@@ -28,7 +29,8 @@ final class MembershipInfoMapper {
                 .putAllFounders(info.record().bootstrapNodes())
                 .addAllConfigured(info.configured())
                 .setRestored(info.record().restored())
-                .setForbidsBootstrap(info.forbidsBootstrap())
+                .setForbidsBootstrap(info.consent() != BootstrapConsent.ALWAYS)
+                .setCalledByCluster(info.consent() == BootstrapConsent.NEVER)
                 .build();
     }
 
@@ -37,7 +39,13 @@ final class MembershipInfoMapper {
         NodeMembershipPhase phase = ProtoEnumMapper.of(FROM_SCHEMA, info.getPhase());
         var record = new MembershipRecord(
                 info.getIncarnation(), phase, new TreeMap<>(info.getFoundersMap()), info.getRestored());
-        return new MembershipInfo(
-                info.getNodeId(), new TreeSet<>(info.getConfiguredList()), record, info.getForbidsBootstrap());
+        return new MembershipInfo(info.getNodeId(), new TreeSet<>(info.getConfiguredList()), record, consentOf(info));
+    }
+
+    private static BootstrapConsent consentOf(Standing info) {
+        if (info.getCalledByCluster()) {
+            return BootstrapConsent.NEVER;
+        }
+        return info.getForbidsBootstrap() ? BootstrapConsent.ON_REQUEST : BootstrapConsent.ALWAYS;
     }
 }

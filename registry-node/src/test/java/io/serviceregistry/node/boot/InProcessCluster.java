@@ -6,7 +6,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
-import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.core.common.FeatureLevel;
@@ -20,6 +19,7 @@ import io.serviceregistry.node.raft.RaftSettings;
 import io.serviceregistry.node.raft.RatisNode;
 import io.serviceregistry.node.testkit.ClosedPorts;
 import io.serviceregistry.node.testkit.Concurrently;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.proto.v1.AddMemberRequest;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
@@ -297,7 +297,7 @@ final class InProcessCluster implements AutoCloseable {
 
     NodeConfig config(String id) {
         try {
-            return NodeConfigLoader.parse(yaml(id), Map.of());
+            return NodeConfigs.disposable(yaml(id));
         } catch (ConfigException e) {
             throw new IllegalStateException(e);
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.internal.port.FreePorts;
+import io.serviceregistry.testkit.DisposableCluster;
 import io.serviceregistry.testkit.MemberAddresses;
 import io.serviceregistry.testkit.NodeJvmCommand;
 import java.io.IOException;
@@ -55,7 +56,9 @@ record NodeProcessRunner(Path directory) {
     ProcessBuilder command(Class<?> program, String... arguments) {
         NodeJvmCommand java = JAVA.withMain(
                 program.getName(), Path.of("target", "test-classes").toAbsolutePath());
-        return new ProcessBuilder(java.command(arguments)).redirectError(errors().toFile());
+        ProcessBuilder builder = new ProcessBuilder(java.command(arguments));
+        builder.environment().putAll(DisposableCluster.environment(""));
+        return builder.redirectError(errors().toFile());
     }
 
     /** Waits until a newly started node logs that it is listening. */

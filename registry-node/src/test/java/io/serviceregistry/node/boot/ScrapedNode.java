@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.serviceregistry.internal.port.FreePorts;
-import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.datadir.DataDirectory;
 import io.serviceregistry.node.datadir.MembershipFile;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.metrics.MetricSamples;
 import io.serviceregistry.node.storage.file.StorageRepairRecorder;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -43,7 +43,7 @@ final class ScrapedNode implements AutoCloseable {
         }
         yaml.append("node:\n  id: n1\n  data-dir: %s\n".formatted(directory.resolve("n1")));
         yaml.append("stop:\n  drain: 100ms\n");
-        node = Node.start(NodeConfigLoader.parse(yaml.toString(), Map.of()), (kind, what, cause) -> {});
+        node = Node.start(NodeConfigs.disposable(yaml.toString()), (kind, what, cause) -> {});
         channel = NettyChannelBuilder.forAddress("127.0.0.1", ports.get(0))
                 .usePlaintext()
                 .build();

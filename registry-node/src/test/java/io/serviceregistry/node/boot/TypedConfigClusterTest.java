@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.internal.port.FreePorts;
-import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +27,7 @@ class TypedConfigClusterTest {
                 checks: {allow: [loopback, nodes]}
                 audit: {file: off}
                 """.formatted(ports.get(0), ports.get(1), ports.get(2), ports.get(3), directory, ports.get(4));
-        Node node = Node.start(NodeConfigLoader.parse(yaml, Map.of()), new RecordingFaultHandler());
+        Node node = Node.start(NodeConfigs.disposable(yaml), new RecordingFaultHandler());
         try {
             EurekaTestClient eureka = new EurekaTestClient("http://127.0.0.1:" + ports.get(4) + "/eureka");
             // A new cluster responds with 503 until it has raised its feature level.

@@ -85,10 +85,10 @@ class WrongDirectoryClusterTest {
         nodes.wipe("n3");
         membership = "allow-bootstrap: false";
         nodes.startAsync("n1");
-        awaitResponse("n1", "/readyz", "membership.allow-bootstrap");
+        awaitResponse("n1", "/readyz", "registryctl cluster bootstrap");
         membership = "";
         nodes.others("n1").forEach(nodes::startAsync);
-        awaitResponse("n3", "/readyz", "a bootstrap is forbidden on n1");
+        awaitResponse("n3", "/readyz", "registryctl cluster bootstrap");
 
         nodes.stopWaitingNodes();
         nodes.ids().forEach(nodes::startAsync);

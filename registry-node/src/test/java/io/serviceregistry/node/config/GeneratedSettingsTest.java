@@ -26,21 +26,24 @@ class GeneratedSettingsTest {
             """;
     private static final String SAMPLE_MEMBERS = """
             - id: n1
-              grpc: "127.0.0.1:7401"  # for gRPC clients
-              http: "127.0.0.1:7501"  # for HTTP clients; optional
-              peer: "127.0.0.1:7701"  # for requests from other nodes
-              raft: "127.0.0.1:7601"  # for Raft: expose it to the other nodes only
+              host: 127.0.0.1
+              # Each of these addresses overrides its default:
+              # grpc: "127.0.0.1:7401"  # for gRPC clients
+              # http: "127.0.0.1:7501"  # for HTTP clients
+              # peer: "127.0.0.1:7701"  # for requests from other nodes
+              # raft: "127.0.0.1:7601"  # for Raft
             """;
 
     @Test
     void theSampleFileIsCurrentAndHasTheDefaults() {
         StringBuilder yaml = new StringBuilder(SAMPLE_HEADER + GENERATED);
         for (SettingsSection section : DeclaredSettings.SECTIONS) {
-            yaml.append("\n" + comment(section.title() + ". " + section.introduction()) + section.name() + ":\n");
+            yaml.append("\n" + comment(section.title() + ". " + section.introduction()));
+            yaml.append(section.name().isEmpty() ? "" : section.name() + ":\n");
             for (Setting setting : section.settings()) {
                 String allowed = setting.allowedValues().isEmpty() ? "" : "  # " + setting.allowedValues();
                 String entry = comment(setting.description()) + setting.name() + ":" + sampleValue(setting) + allowed;
-                yaml.append(entry.indent(2));
+                yaml.append(entry.indent(section.name().isEmpty() ? 0 : 2));
             }
         }
         GeneratedFile.check("cluster-config/node.yaml", yaml.toString());

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class ClusterBootstrapTest {
@@ -21,29 +22,49 @@ class ClusterBootstrapTest {
 
     @Test
     void aSingleNodeBootstrapsImmediately() {
-        assertThat(ClusterBootstrap.decide(
-                        MembershipInfo.of("n1", List.of("n1"), MembershipRecord.fresh("a")), List.of()))
+        assertThat(decide(MembershipInfo.of("n1", List.of("n1"), MembershipRecord.fresh("a")), List.of()))
                 .isEqualTo(new Bootstrap(new TreeMap<>(Map.of("n1", "a"))));
     }
 
     @Test
     void newNodesBootstrapOnlyAfterAllHaveResponded() {
-        assertThat(ClusterBootstrap.decide(fresh("n1", "a"), List.of(fresh("n2", "b"))))
+        assertThat(decide(fresh("n1", "a"), List.of(fresh("n2", "b"))))
                 .isEqualTo(new Wait("waits for n3: all members must be reachable to bootstrap a cluster"));
-        assertThat(ClusterBootstrap.decide(fresh("n1", "a"), List.of(fresh("n2", "b"), fresh("n3", "c"))))
+        assertThat(decide(fresh("n1", "a"), List.of(fresh("n2", "b"), fresh("n3", "c"))))
                 .isEqualTo(new Bootstrap(new TreeMap<>(BOOTSTRAP_NODES)));
     }
 
     @Test
+    void oneNodeThatNeedsARequestMakesAllWaitForIt() {
+        List<MembershipInfo> others = List.of(fresh("n2", "b"), consenting("n3", "c", BootstrapConsent.ON_REQUEST));
+        assertThat(decide(fresh("n1", "a"), others))
+                .isInstanceOfSatisfying(
+                        Wait.class, wait -> assertThat(wait.reason()).contains("registryctl cluster bootstrap"));
+        assertThat(ClusterBootstrap.decide(fresh("n1", "a"), others, true))
+                .isEqualTo(new Bootstrap(new TreeMap<>(BOOTSTRAP_NODES)));
+    }
+
+    @Test
+    void aRequestOverridesNeitherAMissingMemberNorAnExistingCluster() {
+        MembershipInfo self = consenting("n1", "x", BootstrapConsent.ON_REQUEST);
+        assertThat(ClusterBootstrap.decide(self, List.of(fresh("n2", "b")), true))
+                .isEqualTo(new Wait("waits for n3: all members must be reachable to bootstrap a cluster"));
+        assertThat(ClusterBootstrap.decide(self, List.of(fresh("n2", "b"), bootstrapNode("n3", "c")), true))
+                .isInstanceOf(AwaitInvitation.class);
+        assertThat(ClusterBootstrap.decide(
+                        self, List.of(fresh("n2", "b"), consenting("n3", "c", BootstrapConsent.NEVER)), true))
+                .isEqualTo(new Wait("the data directory is empty, and an existing cluster has called n3"));
+    }
+
+    @Test
     void aListedBootstrapNodeDoesNotWaitForTheOthers() {
-        assertThat(ClusterBootstrap.decide(fresh("n1", "a"), List.of(bootstrapNode("n2", "b"))))
+        assertThat(decide(fresh("n1", "a"), List.of(bootstrapNode("n2", "b"))))
                 .isEqualTo(new Bootstrap(new TreeMap<>(BOOTSTRAP_NODES)));
     }
 
     @Test
     void aNodeThatLostItsDirectoryWaitsToBeAdded() {
-        Decision decision =
-                ClusterBootstrap.decide(fresh("n1", "x"), List.of(bootstrapNode("n2", "b"), fresh("n3", "c")));
+        Decision decision = decide(fresh("n1", "x"), List.of(bootstrapNode("n2", "b"), fresh("n3", "c")));
         assertThat(decision)
                 .isEqualTo(new AwaitInvitation(
                         "n2 belongs to the cluster, which was bootstrapped with another data directory of n1"));
@@ -52,7 +73,7 @@ class ClusterBootstrapTest {
     @Test
     void aNodeConfiguredAfterBootstrapWaitsToBeAdded() {
         MembershipInfo later = MembershipInfo.of("n4", List.of("n1", "n2", "n3", "n4"), MembershipRecord.fresh("d"));
-        assertThat(ClusterBootstrap.decide(later, List.of(bootstrapNode("n2", "b"))))
+        assertThat(decide(later, List.of(bootstrapNode("n2", "b"))))
                 .isEqualTo(new AwaitInvitation("n2 belongs to the cluster, which was bootstrapped without n4"));
     }
 
@@ -60,30 +81,29 @@ class ClusterBootstrapTest {
     void oneMemberThatDoesNotListTheNodePreventsBootstrap() {
         MembershipInfo invited =
                 MembershipInfo.of("n3", THREE, MembershipRecord.fresh("c").asJoined(Map.of("n2", "b"), 0));
-        assertThat(ClusterBootstrap.decide(fresh("n1", "a"), List.of(bootstrapNode("n2", "b"), invited)))
+        assertThat(decide(fresh("n1", "a"), List.of(bootstrapNode("n2", "b"), invited)))
                 .isInstanceOf(AwaitInvitation.class);
     }
 
     @Test
     void nodesWithDifferentMemberListsDoNotBootstrap() {
         MembershipInfo two = MembershipInfo.of("n2", List.of("n1", "n2"), MembershipRecord.fresh("b"));
-        assertThat(ClusterBootstrap.decide(fresh("n1", "a"), List.of(two, fresh("n3", "c"))))
+        assertThat(decide(fresh("n1", "a"), List.of(two, fresh("n3", "c"))))
                 .isEqualTo(new Wait("cluster.members of n2 are [n1, n2], here they are [n1, n2, n3]"));
     }
 
     @Test
     void restoredNodesBootstrapOnlyWithTheSameState() {
-        assertThat(ClusterBootstrap.decide(
-                        restored("n1", "a", "77aa"), List.of(restored("n2", "b", "77aa"), fresh("n3", "c"))))
+        assertThat(decide(restored("n1", "a", "77aa"), List.of(restored("n2", "b", "77aa"), fresh("n3", "c"))))
                 .isEqualTo(new Wait("n3 starts with an empty registry, n1 was restored to state 77aa: all members of a"
                         + " restored cluster must be restored from the same backup"));
-        assertThat(ClusterBootstrap.decide(fresh("n3", "c"), List.of(restored("n2", "b", "77aa"))))
+        assertThat(decide(fresh("n3", "c"), List.of(restored("n2", "b", "77aa"))))
                 .isEqualTo(new Wait("n2 was restored to state 77aa, n3 starts with an empty registry: all members of a"
                         + " restored cluster must be restored from the same backup"));
-        assertThat(ClusterBootstrap.decide(
+        assertThat(decide(
                         restored("n1", "a", "77aa"), List.of(restored("n2", "b", "88bb"), restored("n3", "c", "77aa"))))
                 .isInstanceOf(Wait.class);
-        assertThat(ClusterBootstrap.decide(
+        assertThat(decide(
                         restored("n1", "a", "77aa"), List.of(restored("n2", "b", "77aa"), restored("n3", "c", "77aa"))))
                 .isEqualTo(new Bootstrap(new TreeMap<>(BOOTSTRAP_NODES)));
     }
@@ -91,7 +111,7 @@ class ClusterBootstrapTest {
     @Test
     void aRestoredNodeDoesNotJoinABootstrapWithAnotherState() {
         // A release without backup support bootstraps with any node, even a restored one.
-        assertThat(ClusterBootstrap.decide(restored("n1", "a", "77aa"), List.of(bootstrapNode("n2", "b"))))
+        assertThat(decide(restored("n1", "a", "77aa"), List.of(bootstrapNode("n2", "b"))))
                 .isInstanceOf(Wait.class);
     }
 
@@ -140,6 +160,14 @@ class ClusterBootstrapTest {
         }
     }
 
+    private static Decision decide(MembershipInfo self, List<MembershipInfo> responses) {
+        return ClusterBootstrap.decide(self, responses, false);
+    }
+
+    private static MembershipInfo consenting(String id, String incarnation, BootstrapConsent consent) {
+        return new MembershipInfo(id, new TreeSet<>(THREE), MembershipRecord.fresh(incarnation), consent);
+    }
+
     private static void decide(String id, Map<String, MembershipRecord> disks, Random random) {
         List<MembershipInfo> responses = new ArrayList<>();
         disks.forEach((other, record) -> {
@@ -148,7 +176,7 @@ class ClusterBootstrapTest {
             }
         });
         MembershipRecord own = disk(disks, id);
-        if (ClusterBootstrap.decide(MembershipInfo.of(id, THREE, own), responses) instanceof Bootstrap found) {
+        if (decide(MembershipInfo.of(id, THREE, own), responses) instanceof Bootstrap found) {
             disks.put(id, own.asBootstrapNode(found.bootstrapNodes()));
         }
     }

@@ -7,6 +7,7 @@ import io.serviceregistry.bench.cluster.Jcmd;
 import io.serviceregistry.bench.cluster.ServerReadinessPoller;
 import io.serviceregistry.bench.load.ClientCredentials;
 import io.serviceregistry.bench.load.GrpcChannels;
+import io.serviceregistry.testkit.DisposableCluster;
 import io.serviceregistry.testkit.NodeProcesses;
 import io.serviceregistry.testkit.Polling;
 import io.serviceregistry.testkit.ServerProcess;
@@ -76,7 +77,7 @@ public abstract class BenchmarkedGrpcCluster implements BenchmarkedCluster {
 
     /** Starts a node that is not running, with its existing data, and returns immediately. */
     public final void start(String id) {
-        processes.put(id, ServerProcess.start(id, command(id), directory, log(id)));
+        processes.put(id, ServerProcess.start(id, command(id), DisposableCluster.environment(""), directory, log(id)));
     }
 
     /** Starts all nodes, and returns the seconds until all of them had served a linearizable read. */

@@ -46,7 +46,6 @@ record NodeLaunch(
     }
 
     String yaml() {
-        return "membership:\n  auto-replace: " + autoReplace + '\n'
-                + (allowBootstrap ? "" : "  allow-bootstrap: false\n");
+        return "membership:\n  auto-replace: " + autoReplace + "\n  allow-bootstrap: " + allowBootstrap + '\n';
     }
 }

@@ -15,13 +15,12 @@ import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.Node;
-import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -54,7 +53,7 @@ class ConsulNodeHeartbeatClusterTest {
             consul: {enabled: true}
             """.formatted(
                         addresses.get(0), addresses.get(1), addresses.get(2), addresses.get(3), folder.resolve("n1"));
-        node = Node.start(NodeConfigLoader.parse(yaml, Map.of()), new RecordingFaultHandler());
+        node = Node.start(NodeConfigs.disposable(yaml), new RecordingFaultHandler());
         loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         upstream = new ConsulUpstream(loops.next(), new SystemCliClock(), new AgentIdentity(null, null, ""), "h1");
         try (RegistryClient client =

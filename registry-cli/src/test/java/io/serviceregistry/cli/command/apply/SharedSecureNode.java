@@ -11,7 +11,7 @@ import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.Node;
-import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -60,8 +60,7 @@ final class SharedSecureNode implements AutoCloseable {
                 consul: {enabled: true, namespace: compat}
                 eureka: {enabled: true, namespace: compat}
                 """.formatted(address, ports.get(1), ports.get(2), httpPort);
-        node = Node.start(
-                NodeConfigLoader.parse(yaml.replace("~", folder.toString()), Map.of()), new RecordingFaultHandler());
+        node = Node.start(NodeConfigs.disposable(yaml.replace("~", folder.toString())), new RecordingFaultHandler());
         client = clientWith("ana.token");
         http = HttpClient.newBuilder()
                 .sslContext(trusting(folder.resolve("certs/ca.pem")))

@@ -9,6 +9,7 @@ import static io.serviceregistry.proto.v1.AccessServiceGrpc.getSetAccessModeMeth
 import static io.serviceregistry.proto.v1.AccessServiceGrpc.getSetGrantMethod;
 import static io.serviceregistry.proto.v1.AccessServiceGrpc.getWhoAmIMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getAddMemberMethod;
+import static io.serviceregistry.proto.v1.AdminServiceGrpc.getBootstrapClusterMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getClearOverrideMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getClearWeightOverrideMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getFinalizeUpgradeMethod;
@@ -43,6 +44,8 @@ import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.proto.v1.AddMemberRequest;
 import io.serviceregistry.proto.v1.AddMemberResponse;
 import io.serviceregistry.proto.v1.BackupImportServiceGrpc;
+import io.serviceregistry.proto.v1.BootstrapClusterRequest;
+import io.serviceregistry.proto.v1.BootstrapClusterResponse;
 import io.serviceregistry.proto.v1.ClearOverrideRequest;
 import io.serviceregistry.proto.v1.ClearOverrideResponse;
 import io.serviceregistry.proto.v1.ClearWeightOverrideRequest;
@@ -302,6 +305,15 @@ public final class RegistryRpcs implements RegistrationRpcs {
     public CompletableFuture<ReplaceMemberResponse> replaceMember(ReplaceMemberRequest request) {
         return changeCluster(
                 getReplaceMemberMethod(), request, CallRetrySafety.SINGLE_WRITE, ReplaceMemberResponse::getHeader);
+    }
+
+    /** Creates the cluster unless it exists. Idempotent. */
+    public CompletableFuture<BootstrapClusterResponse> bootstrapCluster() {
+        return changeCluster(
+                getBootstrapClusterMethod(),
+                BootstrapClusterRequest.getDefaultInstance(),
+                CallRetrySafety.REPEATABLE_WRITE,
+                BootstrapClusterResponse::getHeader);
     }
 
     /** Finalizes an upgrade. Idempotent. */

@@ -65,6 +65,7 @@ class RpcCountersTest {
         assertThat(caller.counts().snapshot())
                 .containsOnlyKeys(
                         "AddMember",
+                        "BootstrapCluster",
                         "ClearOverride",
                         "ClearWeightOverride",
                         "Deregister",

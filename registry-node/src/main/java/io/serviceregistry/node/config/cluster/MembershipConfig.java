@@ -14,9 +14,9 @@ public record MembershipConfig(boolean autoReplace, boolean allowBootstrap) {
                 If a member restarts with an empty data directory, the cluster automatically removes that member and adds it again.
                 This requires that a majority of the members responds. The setting must be true on that member and on the leader.
                 See [Replace a lost disk](../operations/members.md#replace-a-lost-disk).""");
-        boolean allowBootstrap = section.flag(ALLOW_BOOTSTRAP, true, """
-                Nodes with empty data directories may [create a new cluster](../operations/members.md#bootstrap-a-cluster). Set
-                it to false after the first start.""");
+        boolean allowBootstrap = section.flag(ALLOW_BOOTSTRAP, false, """
+                For disposable clusters: whenever all members have empty data directories and this setting, they create a new cluster
+                without [`registryctl cluster bootstrap`](../operations/members.md#bootstrap-a-cluster).""");
         return new MembershipConfig(autoReplace, allowBootstrap);
     }
 }

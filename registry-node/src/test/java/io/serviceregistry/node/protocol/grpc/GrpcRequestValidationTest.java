@@ -76,6 +76,7 @@ class GrpcRequestValidationTest {
             "ReportCheckRequest",
             "DeregisterRequest",
             "TransferLeadershipRequest",
+            "BootstrapClusterRequest",
             "AddMemberRequest",
             "RemoveMemberRequest",
             "ReplaceMemberRequest",

@@ -82,6 +82,7 @@ final class InvalidRequestCases {
                     "AddMemberRequest",
                     "node_id: 'n4' grpc_address: 'h:1' peer_address: 'h:2' raft_address: 'h:3' http_address: 'h:4'"),
             Map.entry("RemoveMemberRequest", "node_id: 'n2'"),
+            Map.entry("BootstrapClusterRequest", ""),
             Map.entry("FinalizeUpgradeRequest", ""),
             Map.entry("ReplaceMemberRequest", "node_id: 'n2'"),
             Map.entry(

@@ -25,6 +25,8 @@ import io.serviceregistry.proto.v1.AddMemberResponse;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.BackupRequest;
 import io.serviceregistry.proto.v1.BackupResponse;
+import io.serviceregistry.proto.v1.BootstrapClusterRequest;
+import io.serviceregistry.proto.v1.BootstrapClusterResponse;
 import io.serviceregistry.proto.v1.ClearOverrideRequest;
 import io.serviceregistry.proto.v1.ClearOverrideResponse;
 import io.serviceregistry.proto.v1.ClearWeightOverrideRequest;
@@ -188,6 +190,17 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
                 caller -> administration.replaceMember(caller, request.getNodeId()),
                 done -> ReplaceMemberResponse.newBuilder()
                         .setHeader(headers.of(administration.self()))
+                        .build());
+    }
+
+    /** A node that serves this service belongs to a cluster. Before that, {@code NotReadyGrpcServer} receives the call. */
+    @Override
+    public void bootstrapCluster(BootstrapClusterRequest request, StreamObserver<BootstrapClusterResponse> observer) {
+        UnaryResponder.write(
+                observer,
+                administration::status,
+                status -> BootstrapClusterResponse.newBuilder()
+                        .setHeader(headers.of(status))
                         .build());
     }
 
