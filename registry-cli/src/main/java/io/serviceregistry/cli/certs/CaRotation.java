@@ -69,9 +69,9 @@ public record CaRotation(CertsFolder folder) {
 
     private void stageRoots(StagedFiles files, Consumer<List<X509Certificate>> change)
             throws IOException, GeneralSecurityException {
-        Stream<Path> copies = certificates().stream()
-                .map(file -> file.resolveSibling(folder.roots().getFileName()))
-                .filter(Files::exists);
+        Stream<Path> copies = folder.foldersWith(folder::rootsOf).stream()
+                .filter(name -> !Files.exists(new CertsFolder(folder.root().resolve(name)).caKey())) // another CA
+                .map(folder::rootsOf);
         for (Path file : Stream.concat(Stream.of(folder.roots()), copies).toList()) {
             List<X509Certificate> roots = new ArrayList<>(PemCodec.certificates(file));
             change.accept(roots);

@@ -28,6 +28,12 @@ final class HelpExamples {
         cluster up --secure
         # Also serve keys, DNS, xDS, and the Consul and Eureka APIs.
         cluster up --all-apis
+        # Prepare a secure cluster on three machines.
+        cluster init prod n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3
+        # Prepare another node for it.
+        cluster init prod n4=10.0.0.4
+        # Create the cluster after its nodes have started.
+        cluster bootstrap prod
         cluster status --wait
         # Restart the local cluster.
         cluster rolling-restart
@@ -159,7 +165,7 @@ final class HelpExamples {
         hold extend --zone eu-1c --for 30m
         hold release payments
         members list
-        members add n4 --grpc n4:7401 --peer n4:7701 --raft n4:7601
+        members add n4=10.0.0.4
         members remove n4
         members replace n2
         # Allow the cluster east to mirror a namespace.

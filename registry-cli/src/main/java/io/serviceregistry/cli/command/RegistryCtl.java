@@ -33,8 +33,10 @@ import io.serviceregistry.cli.command.catalog.WatchCliCommand;
 import io.serviceregistry.cli.command.catalog.WeightCliCommand;
 import io.serviceregistry.cli.command.cluster.ChangeClusterPortsCommand;
 import io.serviceregistry.cli.command.cluster.ChaosCommand;
+import io.serviceregistry.cli.command.cluster.ClusterBootstrapCommand;
 import io.serviceregistry.cli.command.cluster.ClusterCommand;
 import io.serviceregistry.cli.command.cluster.ClusterDownCommand;
+import io.serviceregistry.cli.command.cluster.ClusterInitCommand;
 import io.serviceregistry.cli.command.cluster.ClusterStatusCommand;
 import io.serviceregistry.cli.command.cluster.ClusterUpCommand;
 import io.serviceregistry.cli.command.cluster.DebugCommand;
@@ -123,6 +125,8 @@ public final class RegistryCtl extends CommandGroup {
                 new LazySubcommand(
                         new ClusterCommand(),
                         new ClusterUpCommand(),
+                        new ClusterInitCommand(),
+                        new ClusterBootstrapCommand(),
                         new ClusterStatusCommand(),
                         new RollingRestartCommand(),
                         new ChangeClusterPortsCommand(),

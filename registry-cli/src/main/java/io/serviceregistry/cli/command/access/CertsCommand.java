@@ -10,6 +10,7 @@ import io.serviceregistry.cli.command.common.AtomicOutputFile;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.command.common.CommandGroup;
+import io.serviceregistry.cli.command.option.NodeCertificateArguments;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.json.CertsJson;

@@ -1,19 +1,8 @@
 package io.serviceregistry.cli.command.cluster;
 
-import io.serviceregistry.cli.cluster.ClusterStatusReport;
 import io.serviceregistry.cli.command.common.CliCommand;
-import io.serviceregistry.cli.outcome.CliExitCode;
-import io.serviceregistry.cli.output.Terminal;
-import io.serviceregistry.cli.output.json.NodeStatusJson;
-import io.serviceregistry.cli.output.text.AccessControlFormatter;
-import io.serviceregistry.cli.output.text.ClusterStatusFormatter;
-import io.serviceregistry.cli.output.text.ReplicaStatusFormatter;
-import io.serviceregistry.cli.output.text.TlsStatusFormatter;
 import io.serviceregistry.cli.time.PollingDeadline;
-import io.serviceregistry.client.RegistryException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -27,7 +16,6 @@ import picocli.CommandLine.Option;
             "Also lists the read replicas, which do not affect the exit code."
         })
 public final class ClusterStatusCommand extends CliCommand {
-    private static final Duration INTERVAL = Duration.ofMillis(500);
 
     @Option(
             names = "--wait",
@@ -39,48 +27,9 @@ public final class ClusterStatusCommand extends CliCommand {
 
     @Override
     protected void execute() {
-        PollingDeadline deadline = PollingDeadline.of(session.clock(), wait, INTERVAL);
-        while (true) {
-            try (ClusterInspector inspection = inspection()) {
-                ClusterStatusReport report = inspection.compare();
-                if (report.isHealthy() || !deadline.pause()) {
-                    print(report, inspection.handshakeFailures());
-                    return;
-                }
-            } catch (RegistryException e) {
-                if (!deadline.pause()) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    private void print(ClusterStatusReport report, List<String> handshakeFailures) {
-        Terminal terminal = session.terminal();
-        session.print(NodeStatusJson.of(report), () -> {
-            terminal.print(ClusterStatusFormatter.table(report));
-            ReplicaStatusFormatter.print(report.replicas(), terminal);
-            ClusterStatusFormatter.restarts(report).forEach(terminal::print);
-            terminal.print(TlsStatusFormatter.lines(report, session.clock().now(), session.style()));
-            AccessControlFormatter.findModes(report).ifPresent(terminal::print);
-            handshakeFailures.forEach(terminal::notice);
-            terminal.print(ClusterStatusFormatter.summary(report, session.style()));
-        });
-        exitWith((report.isHealthy() ? CliExitCode.OK : CliExitCode.FAILED).number());
-    }
-
-    /** Inspects the local cluster if it is the target, because its process states also reveal stopped and paused nodes. */
-    private ClusterInspector inspection() {
-        Optional<List<String>> explicit = session.explicitAddresses();
-        if (explicit.isEmpty()) {
-            return ClusterInspector.of(session, session.localCluster());
-        }
-        Duration timeout = session.options().timeout();
-        return session.findLocalCluster()
-                .filter(cluster -> cluster.spec().allGrpcAddresses().containsAll(explicit.get()))
-                .filter(cluster -> cluster.isRunning()
-                        || explicit.get().stream().noneMatch(address -> ClusterInspector.isListening(address, timeout)))
-                .map(cluster -> ClusterInspector.of(session, cluster))
-                .orElseGet(() -> ClusterInspector.of(session, explicit.get()));
+        PollingDeadline deadline = PollingDeadline.of(session.clock(), wait, ClusterStatusPrinter.INTERVAL);
+        exitWith(new ClusterStatusPrinter(session, json -> json)
+                .awaitAndPrint(deadline)
+                .number());
     }
 }

@@ -81,6 +81,13 @@ public final class GlobalOptions {
     @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "Print the stack trace of an error.")
     private boolean verbose;
 
+    /** Supplies the addresses, the CA and the token where no option gives them. They take precedence over the environment. */
+    public void useDefaults(List<String> defaultAddresses, Path defaultCa, Path defaultTokenFile) {
+        addresses = addresses.isEmpty() ? defaultAddresses : addresses;
+        ca = ca().orElse(defaultCa.toString());
+        tokenFile = tokenFile().orElse(defaultTokenFile.toString());
+    }
+
     boolean isJson() {
         return output == OutputFormat.JSON;
     }

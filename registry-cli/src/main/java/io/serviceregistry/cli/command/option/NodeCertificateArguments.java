@@ -1,4 +1,4 @@
-package io.serviceregistry.cli.command.access;
+package io.serviceregistry.cli.command.option;
 
 import io.serviceregistry.cli.certs.CertsFolder;
 import io.serviceregistry.cli.certs.NodeSubjectAltNames;
@@ -10,8 +10,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Command-line arguments that specify the CA directory, and the nodes and hosts to issue certificates for. */
-final class NodeCertificateArguments {
-    @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the CA.")
+public final class NodeCertificateArguments {
+    @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the CA and of the nodes' files.")
     private Path dir = Path.of("");
 
     @Parameters(
@@ -20,7 +20,7 @@ final class NodeCertificateArguments {
             paramLabel = "NODE=HOSTS",
             description = {
                 "Node id, and the node's comma-separated DNS names and IP addresses.",
-                "Include the hosts in cluster.members, which clients also connect to."
+                "Name the host in cluster.members first, and then those that clients also connect to."
             })
     private List<String> nodes = new ArrayList<>();
 
@@ -32,14 +32,14 @@ final class NodeCertificateArguments {
                     + " balancer.")
     private List<String> commonHosts = new ArrayList<>();
 
-    CertsFolder folder() {
+    public CertsFolder folder() {
         if (dir.toString().matches("[^/]+=[^/]+")) {
             throw new IllegalArgumentException("DIR: '" + dir + "' (expected: a folder, before the nodes)");
         }
         return new CertsFolder(dir);
     }
 
-    List<NodeSubjectAltNames> namesIn(String clusterId) {
+    public List<NodeSubjectAltNames> namesIn(String clusterId) {
         return nodes.stream().map(node -> names(clusterId, node)).toList();
     }
 
