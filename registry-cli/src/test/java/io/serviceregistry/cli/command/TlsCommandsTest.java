@@ -47,33 +47,29 @@ class TlsCommandsTest {
     }
 
     @Test
-    void statusDoesNotWarnAboutPlaintextOnLoopback() {
-        assertThat(status(TlsMode.TLS_MODE_OFF, 0, false)).contains("leader").doesNotContain("TLS", "Warning");
+    void statusOmitsTlsIfItIsOff() {
+        assertThat(status(TlsMode.TLS_MODE_OFF, 0)).contains("leader").doesNotContain("TLS", "Warning");
     }
 
     @Test
     void statusShowsModesAndDaysLeft() {
-        assertThat(status(TlsMode.TLS_MODE_REQUIRED, 14, false))
+        assertThat(status(TlsMode.TLS_MODE_REQUIRED, 14))
                 .contains("TLS: n1 required (14 days left).")
                 .doesNotContain("Warning");
     }
 
     @Test
-    void statusWarnsAboutExpiringCertificatesAndExposedPlaintext() {
-        assertThat(status(TlsMode.TLS_MODE_ACCEPT, 13, true))
-                .contains(
-                        "less than 14 days left: n1",
-                        "plaintext connections are accepted on non-loopback addresses by n1");
+    void statusWarnsAboutExpiringCertificates() {
+        assertThat(status(TlsMode.TLS_MODE_ACCEPT, 13)).contains("less than 14 days left: n1");
     }
 
-    private String status(TlsMode mode, int daysLeft, boolean beyondLoopback) {
+    private String status(TlsMode mode, int daysLeft) {
         clock = new ManualClock();
         try (ScriptedNode node = new ScriptedNode("n1")) {
             StatusResponse.Builder status =
                     ((StatusResponse) node.defaultResponse(StatusRequest.getDefaultInstance())).toBuilder();
             status.getTlsBuilder()
                     .setMode(mode)
-                    .setPlaintextBeyondLoopback(beyondLoopback)
                     .setCertificateExpiresAtMillis(
                             daysLeft == 0
                                     ? 0

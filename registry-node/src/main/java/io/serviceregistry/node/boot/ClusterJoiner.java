@@ -1,6 +1,5 @@
 package io.serviceregistry.node.boot;
 
-import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.operation.BootstrapOperation;
 import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.config.NodeConfig;
@@ -146,8 +145,8 @@ final class ClusterJoiner {
             if (request.isPresent()) {
                 LOG.info(
                         "Bootstrapping the cluster at the request of {}",
-                        request.get().caller().describe());
-                request.get().result().complete(!membership.info().record().isRestored());
+                        request.get().requester().describe());
+                request.get().succeed(!membership.info().record().isRestored());
             }
             return true;
         }
@@ -165,11 +164,9 @@ final class ClusterJoiner {
         if (request.isEmpty()) {
             updateReason(reason, outsider);
         } else if (outsider) {
-            request.get().result().complete(false);
+            request.get().succeed(false);
         } else {
-            request.get()
-                    .result()
-                    .completeExceptionally(new NotServingException(NotServingException.Reason.NOT_READY, reason));
+            request.get().fail(reason);
         }
         return false;
     }

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 final class MemberListParser {
     static final String VARIABLE_SYNTAX = "id=host or id=grpc,peer,raft[,http] for each, separated by semicolons";
 
-    /** A semicolon, or a comma or a space before the next id. */
-    private static final Pattern MEMBER_SEPARATOR = Pattern.compile("\\s*+;\\s*+|[,\\s]\\s*+(?=[^,;=\\s]++=)");
+    /** A semicolon, or a comma before the next id. */
+    private static final Pattern MEMBER_SEPARATOR = Pattern.compile("\\s*+;\\s*+|,\\s*+(?=[^,;=\\s]++=)");
 
     private static final Set<String> KEYS = Stream.concat(
                     Stream.of("id", "host"), Stream.of(PortType.values()).map(PortType::key))

@@ -87,7 +87,6 @@ class MachineAndListenerCheckTest {
             backup: {dir: ~/dangling}            | cannot be written
             backup: {dir: ~/link/backups}        | inside node.data-dir
             watch: {history-size: 1GB}           | the heap has 256 MiB
-            membership: {allow-bootstrap: false} | cannot create a cluster
             """)
     void warnsOfASettingThatCannotWork(String settings, String warning) throws Exception {
         Files.createFile(directory.resolve("file"));

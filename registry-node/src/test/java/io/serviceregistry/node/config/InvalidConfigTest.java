@@ -98,12 +98,12 @@ class InvalidConfigTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            n1=a:1,a:2                          | cluster.members: "n1=a:1,a:2" (expected: id=grpc,peer,raft
+            n1=a:1,a:2                          | cluster.members: "n1=a:1,a:2" (expected: id=host or
             n1=a:0,a:2,a:3                      | cluster.members[0].grpc: "a:0" (expected: host:port
             n1=a:1,a:2,a                        | cluster.members[0].raft: "a" (expected: host:port
             n1=a:1,a:2,a:3,a                    | cluster.members[0].http: "a" (expected: host:port
             n1=a:1,a:2,a:3,a:1                  | cluster.members[0].http: "a:1" (expected: different from
-            n1=a:1,a:2,a:3,a:4,a:5              | cluster.members: "n1=a:1,a:2,a:3,a:4,a:5" (expected: id=grpc,peer,raft
+            n1=a:1,a:2,a:3,a:4,a:5              | cluster.members: "n1=a:1,a:2,a:3,a:4,a:5" (expected: id=host or
             n1=a:1,a:1,a:3                      | cluster.members[0].peer: "a:1" (expected: different from
             n1=a:1,a:2,a:3;n1=b:1,b:2,b:3       | cluster.members[1].id: "n1" (expected: different from cluster.members[0].id
             n1=a:1,a:2,a:3;n 2=b:1,b:2,b:3      | cluster.members[1].id: "n 2" (expected: 1..64

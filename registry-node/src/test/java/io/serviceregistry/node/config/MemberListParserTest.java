@@ -21,8 +21,8 @@ class MemberListParserTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"n1=a;n2=[::2]", "n1=a; n2=::2;", "n1=a,n2=::2", "n1=a, n2=::2", "n1=a n2=::2"})
-    void theVariableTakesHostsWithAnySeparator(String text) {
+    @ValueSource(strings = {"n1=a;n2=[::2]", "n1=a; n2=::2;", "n1=a,n2=::2", "n1=a, n2=::2"})
+    void theVariableTakesHostsSeparatedBySemicolonsOrCommas(String text) {
         assertThat(MemberListParser.fromVariable(text)).isEqualTo(inFile("{id: n1, host: a}, {id: n2, host: '::2'}"));
     }
 

@@ -232,6 +232,13 @@ public final class AdminOperations {
                 () -> control.replace(nodeId));
     }
 
+    /** Returns the status of this node, whose cluster already exists. Before that, {@link BootstrapOperation} receives the request. */
+    public CompletableFuture<NodeStatusReport> bootstrap(ApiCaller caller) {
+        AdmittedRequest ticket = admission.admit(
+                caller, ApiRequestKind.MANAGE, RequiredPermission.of(AccessVerb.OPERATE, AccessScope.EVERYTHING));
+        return admission.authorizeLocally(ticket).thenApply(permissions -> self());
+    }
+
     /** Raises a held feature level, after which no member can be rolled back. */
     public CompletableFuture<Void> finalizeUpgrade(ApiCaller caller) {
         return manage(

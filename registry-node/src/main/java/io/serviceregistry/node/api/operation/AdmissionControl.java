@@ -1,6 +1,7 @@
 package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.cluster.NodeReadiness;
+import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.error.NotServingException.Reason;
 import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
@@ -14,6 +15,7 @@ import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.auth.JwtCaller;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.core.access.Permissions;
+import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.net.limits.ReconnectSignal;
@@ -90,6 +92,22 @@ public final class AdmissionControl {
      */
     AdmittedRequest admit(ApiCaller caller, ApiRequestKind action, RequiredPermission... needs) {
         return admit(caller, action, false, needs);
+    }
+
+    /**
+     * Admits a request to a node that has no state, and so no grants, and returns the caller's identity.
+     *
+     * @throws AuthorizationException if the node enforces access control and the caller is no operator
+     */
+    static CallerIdentity admitBeforeBootstrap(ApiCaller caller, AuthServices auth) {
+        CallerIdentity identity = auth.authenticator()
+                .authenticate(caller.credentials(), caller.address())
+                .identity();
+        if (auth.enforced() && !identity.isOperator()) {
+            throw AuthorizationException.unauthenticated(
+                    identity, "only an operator token from this node's auth.operators file can bootstrap the cluster");
+        }
+        return identity;
     }
 
     /** Admits a read. A node that is not ready may still admit it if the caller accepts data of unknown age. */

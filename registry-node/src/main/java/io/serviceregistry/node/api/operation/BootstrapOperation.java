@@ -1,6 +1,6 @@
 package io.serviceregistry.node.api.operation;
 
-import io.serviceregistry.node.api.error.AuthorizationException;
+import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.core.permission.CallerIdentity;
@@ -13,8 +13,29 @@ import org.jspecify.annotations.Nullable;
  * attempt and is never stored, so it cannot create a second cluster later. Thread-safe and non-blocking.
  */
 public final class BootstrapOperation {
-    /** A request, whose result is true if it has created the cluster, and false if the cluster already existed. */
-    public record Request(CallerIdentity caller, CompletableFuture<Boolean> result) {}
+    /** A request that waits for the next attempt. */
+    public static final class Request {
+        private final CallerIdentity requester;
+        private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+
+        private Request(CallerIdentity requester) {
+            this.requester = requester;
+        }
+
+        public CallerIdentity requester() {
+            return requester;
+        }
+
+        /** Responds that the cluster exists, and whether this request has created it. */
+        public void succeed(boolean created) {
+            result.complete(created);
+        }
+
+        /** Responds that the cluster cannot be created yet. */
+        public void fail(String reason) {
+            result.completeExceptionally(new NotServingException(NotServingException.Reason.NOT_READY, reason));
+        }
+    }
 
     private final AuthServices auth;
     private @Nullable Request pending;
@@ -23,28 +44,18 @@ public final class BootstrapOperation {
         this.auth = auth;
     }
 
-    /**
-     * Requests the bootstrap. Requests that arrive before the next attempt share its result.
-     *
-     * @throws AuthorizationException if the node enforces access control and the caller is no operator; there are no grants yet
-     */
+    /** Requests the bootstrap, and returns whether that has created the cluster. Requests that arrive before the next attempt share it. */
     public CompletableFuture<Boolean> request(ApiCaller caller) {
-        CallerIdentity identity = auth.authenticator()
-                .authenticate(caller.credentials(), caller.address())
-                .identity();
-        if (auth.enforced() && !identity.isOperator()) {
-            throw AuthorizationException.unauthenticated(
-                    identity, "only an operator token from this node's auth.operators file can bootstrap the cluster");
-        }
+        CallerIdentity identity = AdmissionControl.admitBeforeBootstrap(caller, auth);
         synchronized (this) {
             if (pending == null) {
-                pending = new Request(identity, new CompletableFuture<>());
+                pending = new Request(identity);
             }
-            return pending.result();
+            return pending.result;
         }
     }
 
-    /** Removes and returns the request for the next attempt, if there is one. The caller must complete its result. */
+    /** Removes and returns the request for the next attempt, if there is one. The caller must respond to it. */
     public synchronized Optional<Request> poll() {
         Optional<Request> request = Optional.ofNullable(pending);
         pending = null;

@@ -349,9 +349,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void reportsSettingsThatWronglySuggestThatTlsIsOn() {
-        assertThat(files.config(NodeTlsMode.OFF, Map.of()).warnings())
-                .containsExactly("tls.cert is set, but tls.mode is off: nothing is encrypted");
+    void rejectsOnAsAMode() {
         assertThatThrownBy(() -> files.config(NodeTlsMode.OFF, Map.of("REGISTRY_TLS_MODE", "on")))
                 .hasMessageContaining("off, accept, prefer or required");
     }

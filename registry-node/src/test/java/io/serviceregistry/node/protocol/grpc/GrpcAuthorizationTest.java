@@ -63,7 +63,7 @@ class GrpcAuthorizationTest {
             Status                    ANY_GRANT LOOK           LIST
             ListMembers               ANY_GRANT LOOK           LIST
             ListClusterEvents         ANY_GRANT LOOK           OUTAGES
-            BootstrapCluster          ANY_GRANT LOOK           LIST
+            BootstrapCluster          OPERATE   MANAGE         BROAD
             TransferLeadership        OPERATE   MANAGE         BROAD
             AddMember                 OPERATE   MANAGE         BROAD      node_id: 'n4' grpc_address: 'h:1' peer_address: 'h:2' raft_address: 'h:3'
             RemoveMember              OPERATE   MANAGE         BROAD      node_id: 'n2'

@@ -53,6 +53,7 @@ class OpenApiDocumentTest {
         RestRoutes.SERVICES.forEach(service -> service.getMethods().forEach(method -> methods.add(method.getName())));
         assertThat(methods).contains("KeepAlive").hasSizeGreaterThan(10);
         methods.remove("KeepAlive"); // bidirectional streaming
+        methods.remove("BootstrapCluster"); // a node without a cluster serves no REST API
         methods.remove("Backup"); // a file, not JSON
         methods.addAll(List.of("PollWatch", "PollWatchInCluster", "PollWatchWithFailover"));
         for (String scope : List.of("Service", "Zone")) {

@@ -193,12 +193,11 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
                         .build());
     }
 
-    /** A node that serves this service belongs to a cluster. Before that, {@code NotReadyGrpcServer} receives the call. */
     @Override
     public void bootstrapCluster(BootstrapClusterRequest request, StreamObserver<BootstrapClusterResponse> observer) {
         UnaryResponder.write(
                 observer,
-                administration::status,
+                administration::bootstrap,
                 status -> BootstrapClusterResponse.newBuilder()
                         .setHeader(headers.of(status))
                         .build());
