@@ -350,7 +350,7 @@ class AccessCommandsClusterTest {
         run(0, "register exported --id e1 -n partner --ttl none" + ANA);
         run(0, "register private --id p1 -n partner --ttl none" + ANA);
         String invite = "federation invite west -n partner --service export* --out ~/invitation --force" + ANA;
-        assertThat(run(0, invite)).contains("token:federation-west.1").doesNotContain("reg_", "does not use TLS");
+        assertThat(run(0, invite)).contains("token:federation-west.1").doesNotContain("reg_");
         assertThat(Files.getPosixFilePermissions(folder.resolve("invitation")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         Files.copy(folder.resolve("invitation"), folder.resolve("first-invitation"));

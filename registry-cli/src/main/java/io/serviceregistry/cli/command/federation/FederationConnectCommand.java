@@ -87,7 +87,6 @@ public final class FederationConnectCommand extends CliCommand {
             throw new IllegalArgumentException("the link needs at least one --namespace or --home"
                     + (existing.isPresent() ? "; 'federation disconnect' removes it" : ""));
         }
-        LinkWarnings.ifTokenIsUnencrypted(session, link.token(), link.tls());
 
         store(link, existing.map(RemoteLink::token).filter(link.token()::equals).isPresent());
 

@@ -189,7 +189,6 @@ public final class FederationInviteCommand extends CliCommand {
         CaBundle ca =
                 tls == null ? CaBundle.EMPTY : tls.roots().map(CaBundle::read).orElse(CaBundle.EMPTY);
         LinkWarnings.ifLoopback(session, addresses);
-        LinkWarnings.ifTokenIsUnencrypted(session, token, tls != null);
         return new FederationInvitation(
                 caller.header().clusterId(),
                 addresses,

@@ -19,14 +19,6 @@ final class LinkWarnings {
         }
     }
 
-    static void ifTokenIsUnencrypted(CliInvocationContext session, String token, boolean tls) {
-        if (!token.isEmpty() && !tls) {
-            session.terminal()
-                    .notice("Warning: the link does not use TLS, so anyone on the network between the clusters can"
-                            + " read its token.");
-        }
-    }
-
     /** Names the namespaces that a new list omits, because users may expect an option to add to the list. */
     static void ifDropped(CliInvocationContext session, String effect, List<String> before, List<String> after) {
         List<String> dropped =

@@ -31,7 +31,9 @@ final class RemoteLinkOptions {
                             + " the nodes' JVMs if 'system'.")
     private @Nullable String ca;
 
-    @Option(names = "--plaintext", description = "Do not use TLS for the link.")
+    @Option(
+            names = "--plaintext",
+            description = "Do not use TLS for the link. A link with a token needs TLS, except to loopback addresses.")
     private boolean plaintext;
 
     @Option(

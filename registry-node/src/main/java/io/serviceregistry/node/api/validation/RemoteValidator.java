@@ -65,6 +65,10 @@ public final class RemoteValidator {
                     "remote.namespaces", "none", "at least one namespace to mirror, or one in home_namespaces");
         }
         boolean keepToken = remote.token().strip().equals(ProbeSpec.REDACTED);
+        String token = keepToken ? "" : token(remote.token());
+        if (!token.isEmpty() && !tls) {
+            addresses.forEach(RemoteValidator::requireLoopback);
+        }
         return new SetRemote(
                 new RemoteCluster(
                         name,
@@ -72,7 +76,7 @@ public final class RemoteValidator {
                         tls,
                         caPem,
                         serverName(remote.serverName(), tls),
-                        keepToken ? "" : token(remote.token()),
+                        token,
                         namespaces,
                         homes,
                         unsigned("remote.max_instances", remote.maxInstances(), Integer.MAX_VALUE),
@@ -167,6 +171,16 @@ public final class RemoteValidator {
                     "remote.server_name", given, "no server name unless tls or ca_pem is set");
         }
         return name;
+    }
+
+    private static void requireLoopback(String address) {
+        if (!HostPort.isLoopback(HostPort.parse("remote.addresses", address).host())) {
+            throw FieldValidationException.describing(
+                    "remote.tls",
+                    "false",
+                    "true, because the link has a token and " + address
+                            + " is not a loopback address; enable TLS on the remote, and give its CA with --remote-ca");
+        }
     }
 
     private static String token(String given) {

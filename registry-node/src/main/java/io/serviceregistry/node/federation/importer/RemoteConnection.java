@@ -93,8 +93,14 @@ final class RemoteConnection {
             NettyChannelBuilder builder = NettyChannelBuilder.forTarget(HostNameResolver.target(destination));
             if (remote.tls()) {
                 builder.sslContext(ReloadingSslContext.toRemote(sslContext(withCertificate), authority));
-            } else {
+            } else if (remote.token().isEmpty() || HostPort.isLoopback(node.host())) {
                 builder.usePlaintext();
+            } else {
+                // The API rejects such a link, but the log or a backup may have one from an earlier release.
+                throw new MirrorImportException(
+                        LinkFailure.Kind.TLS,
+                        "the token was not sent to " + address + ", because the link does not use TLS; enable TLS on the"
+                                + " remote, and connect again with a new invitation");
             }
             this.channel = builder.nameResolverFactory(HostNameResolver.of(destination, HostPort.HOSTS, order))
                     .eventLoopGroup(loop)
@@ -108,6 +114,8 @@ final class RemoteConnection {
         } catch (GeneralSecurityException e) {
             throw new MirrorImportException(
                     LinkFailure.Kind.TLS, "the CA of the remote cannot be loaded; give its certificate in PEM format");
+        } catch (MirrorImportException e) {
+            throw e;
         } catch (RuntimeException e) {
             throw new MirrorImportException(
                     LinkFailure.Kind.UNREACHABLE, "the address " + address + " or the server name is not valid");

@@ -18,7 +18,7 @@ class RemoteValidatorTest {
     private static final String END = "-----END CERTIFICATE-----";
 
     private String name = "west";
-    private List<String> addresses = List.of("h:1");
+    private List<String> addresses = List.of("localhost:1");
     private String caPem = "";
     private String token = "";
     private List<String> namespaces = List.of("default");
@@ -75,6 +75,18 @@ class RemoteValidatorTest {
     void rejectsATokenThatAHeaderCannotCarry(String given) {
         token = given;
         assertRejected("HTTP header");
+    }
+
+    @Test
+    void acceptsATokenWithoutTlsOnlyIfAllAddressesAreLoopback() {
+        token = "secret";
+        addresses = List.of("localhost:1", "127.0.0.2:1", "[::1]:1");
+        assertThat(validated().token()).isEqualTo("secret");
+
+        for (String other : List.of("h:1", "192.0.2.1:1", "127.0.0.1.example:1", "localhost.example:1")) {
+            addresses = List.of("localhost:1", other);
+            assertRejected(other + " is not a loopback address");
+        }
     }
 
     @Test

@@ -132,6 +132,17 @@ class RemoteLinksIntegrationTest extends DiscoveryServiceGrpc.DiscoveryServiceIm
         awaitStatus(status -> status.failure() != null && status.failure().kind() == LinkFailure.Kind.PROTOCOL);
     }
 
+    @Test
+    void aStoredLinkSendsNoTokenInPlaintextBeyondLoopback() {
+        // This address is not loopback, but leads to the test's own server.
+        links.configure(List.of(MirrorFixture.remote("0.0.0.0:" + server.getPort(), "secret")), mirrors.all(), 2);
+
+        awaitStatus(status -> status.failure() != null);
+        assertThat(status().failure().message()).contains("the token was not sent");
+        assertThat(status().instances()).isEqualTo(1);
+        assertThat(watches).hasSize(1);
+    }
+
     @Override
     public void listServices(ListServicesRequest request, StreamObserver<ListServicesResponse> response) {
         response.onNext(ListServicesResponse.newBuilder()

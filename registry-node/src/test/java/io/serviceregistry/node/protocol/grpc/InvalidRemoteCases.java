@@ -9,7 +9,6 @@ final class InvalidRemoteCases {
     /** Request fields that accept any value. */
     static final Set<String> UNCONSTRAINED = Set.of(
             "SetRemoteRequest.skip_check",
-            "SetRemoteRequest.remote.tls",
             "RemoveRemoteRequest.skip_check",
             "ListRemotesRequest.include_adopted",
             "ResumeLocksRequest.skip_wait",
@@ -26,6 +25,7 @@ final class InvalidRemoteCases {
             SetRemoteRequest | remote.ca_pem | remote { ca_pem: '@32769@' } | remote.ca_pem
             SetRemoteRequest | remote.server_name | remote { server_name: 'h' } | remote.server_name
             SetRemoteRequest | remote.server_name | remote { tls: true server_name: 'h:1' } | remote.server_name
+            SetRemoteRequest | remote.tls | remote { token: 'secret' } | remote.tls
             SetRemoteRequest | remote.token | remote { token: '@8193@' } | remote.token
             SetRemoteRequest | remote.namespaces | !remote.namespaces | remote.namespaces
             SetRemoteRequest | remote.namespaces | remote { namespaces: '' } | remote.namespaces[1]

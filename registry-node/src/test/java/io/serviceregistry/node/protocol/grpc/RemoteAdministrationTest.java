@@ -57,6 +57,7 @@ class RemoteAdministrationTest {
                 .setName("west")
                 .addAddresses("h:1")
                 .addNamespaces("default")
+                .setTls(true)
                 .setToken("secret");
     }
 
