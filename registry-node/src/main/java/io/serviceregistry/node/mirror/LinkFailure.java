@@ -17,6 +17,11 @@ public record LinkFailure(Kind kind, String message) {
         PROTOCOL
     }
 
+    /** Returns true if the remote has responded, and does not accept the link's credentials for a namespace. */
+    public boolean isDenial() {
+        return kind == Kind.UNAUTHENTICATED || kind == Kind.PERMISSION_DENIED;
+    }
+
     /** Returns the failure of a link that has an address of the local cluster. */
     public static LinkFailure ownAddress(String address) {
         return new LinkFailure(

@@ -130,6 +130,17 @@ public final class MirrorWriter {
         }
     }
 
+    /**
+     * Removes all instances. The empty content matches no credentials, so the import continues with a snapshot, also after a restart. Must
+     * not be called during a snapshot or a batch.
+     */
+    public void clear() {
+        RemotePosition position = Objects.requireNonNull(current).position();
+        replace(
+                new MirrorCheckpoint(position, MirrorContent.EMPTY, "", TreePMap.empty(), position.revision() + 1),
+                mirror.confirmedAtNanos());
+    }
+
     /** A snapshot that is being received. */
     public final class Snapshot {
         private MirrorContent received = MirrorContent.EMPTY;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *       namespace, except where a change set has the event {@link CoalescedRevisions}.
  *   <li>The view's revision also advances without a change set; see {@link MirrorView#changedRevision}.
  *   <li>Every snapshot is a reset, including the first. So is the removal of instances that were retained after the remote lost its
- *       data. After a reset, the revision may be the same or lower, and the cluster id and bootstrap id may differ.
+ *       data, and of all instances after it has denied access. After a reset, the revision may be the same or lower, and the cluster id and bootstrap id may differ.
  * </ul>
  */
 public final class NamespaceMirror {

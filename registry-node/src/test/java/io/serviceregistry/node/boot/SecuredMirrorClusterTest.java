@@ -44,10 +44,15 @@ import io.serviceregistry.proto.v1.SetRemoteRequest;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.Verb;
 import io.serviceregistry.proto.v1.WatchRequest;
+import io.serviceregistry.proto.v1.WatchResponse;
 import io.serviceregistry.testkit.TcpProxy;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
@@ -61,11 +66,12 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SecuredMirrorClusterTest {
     private static final String NODE = "n1";
+    private static final Duration STALE_AFTER = Duration.ofSeconds(2);
     private static final String SETTINGS = """
         raft: {election-timeout-min: 150ms, election-timeout-max: 300ms}
-        federation: {stale-after: 2s}
+        federation: {stale-after: %ds}
         stop: {drain: 100ms}
-        """;
+        """.formatted(STALE_AFTER.toSeconds());
 
     private TestCertificateAuthority localCa;
     private TestCertificateAuthority remoteCa;
@@ -188,18 +194,81 @@ class SecuredMirrorClusterTest {
     }
 
     @Test
-    void aRevokedTokenCountsAsAPartitionAndAnotherTokenGetsItsOwnServices() {
-        AccessServiceGrpc.newBlockingStub(asOperator())
-                .revokeGrant(
-                        RevokeGrantRequest.newBuilder().setWho("token:link").build());
+    void aRevokedTokenEmptiesTheMirrorAndAnotherTokenGetsItsOwnServices() {
+        var watch = federation()
+                .withDeadlineAfter(60, SECONDS)
+                .watchInCluster(WatchRequest.newBuilder().setCluster("west").build());
+        assertThat(nextSnapshot(watch)).containsExactly("billing", "orders");
+        assertThat(withFailover("orders").getTotal()).isOne();
+        long revokedAtNanos = System.nanoTime();
 
-        awaitMirror(mirror -> mirror.getError() == MirrorError.MIRROR_ERROR_UNAUTHENTICATED);
-        assertThat(mirror().getInstances()).isEqualTo(2);
+        revoke("token:link");
+
+        assertThat(nextSnapshot(watch)).isEmpty();
+        assertThat(Duration.ofNanos(System.nanoTime() - revokedAtNanos)).isGreaterThanOrEqualTo(STALE_AFTER);
+        assertThat(discover("orders").getInstancesList()).isEmpty();
+        assertThat(withFailover("orders").getInstancesList()).isEmpty();
+        assertThat(mirror().getError()).isEqualTo(MirrorError.MIRROR_ERROR_UNAUTHENTICATED);
 
         grant("token:other", "secret");
         set(link().setToken(token("other")));
-        awaitMirror(mirror -> mirror.getInstances() == 1);
+        assertThat(nextSnapshot(watch)).containsExactly("secret");
         assertThat(discover("secret").getInstancesList()).hasSize(1);
+    }
+
+    @Test
+    void aGrantThatLosesTheNamespaceEmptiesTheMirrorUntilItIsRestored() {
+        AccessServiceGrpc.newBlockingStub(asOperator())
+                .setGrant(SetGrantRequest.newBuilder()
+                        .setWho("token:link")
+                        .addRules(Rule.newBuilder()
+                                .addVerbs(Verb.VERB_DISCOVER)
+                                .setNamespace("shop")
+                                .setService("*"))
+                        .build());
+        awaitMirror(mirror ->
+                mirror.getInstances() == 0 && mirror.getError() == MirrorError.MIRROR_ERROR_PERMISSION_DENIED);
+
+        grant("token:link", "orders", "billing");
+        awaitMirror(mirror -> mirror.getInstances() == 2 && mirror.getState() == MirrorState.MIRROR_STATE_FRESH);
+    }
+
+    @Test
+    void aRevocationHoldsAcrossRestartsUntilTheTokenWorksAgain() throws Exception {
+        local.stop(NODE);
+        revoke("token:link");
+        local.start(NODE);
+        SharedFederation.awaitReady(local);
+        awaitMirror(mirror -> mirror.getState() == MirrorState.MIRROR_STATE_STALE && mirror.getInstances() == 0);
+
+        proxy.cut();
+        local.stop(NODE);
+        local.start(NODE);
+        SharedFederation.awaitReady(local);
+        awaitMirror(mirror -> mirror.getState() == MirrorState.MIRROR_STATE_STALE);
+        assertThat(discover("orders").getInstancesList()).isEmpty();
+
+        grant("token:link", "orders", "billing");
+        proxy.heal();
+        awaitMirror(mirror -> mirror.getState() == MirrorState.MIRROR_STATE_FRESH);
+        assertThat(discover("orders").getInstancesList()).hasSize(1);
+    }
+
+    @Test
+    void aTokenNeedsTlsExceptOnLoopback() {
+        for (boolean skipCheck : List.of(false, true)) {
+            // The added address is not loopback, but leads to the test's own proxy.
+            SetRemoteRequest request = SetRemoteRequest.newBuilder()
+                    .setRemote(link().setCaPem("")
+                            .addAddresses("0.0.0.0:" + proxy.address().getPort()))
+                    .setSkipCheck(skipCheck)
+                    .build();
+
+            assertThatThrownBy(() -> federation().setRemote(request))
+                    .hasMessageContaining("INVALID_ARGUMENT")
+                    .hasMessageContaining("is not a loopback address")
+                    .hasMessageNotContaining("reg_");
+        }
     }
 
     @Test
@@ -209,10 +278,8 @@ class SecuredMirrorClusterTest {
         set(link().setToken(""));
 
         awaitMirror(mirror -> mirror.getInstances() == 1);
-        AccessServiceGrpc.newBlockingStub(asOperator())
-                .revokeGrant(RevokeGrantRequest.newBuilder()
-                        .setWho("spiffe://importer/node/n1")
-                        .build());
+        revoke("spiffe://importer/node/n1");
+        awaitMirror(mirror -> mirror.getInstances() == 0);
     }
 
     @Test
@@ -303,6 +370,8 @@ class SecuredMirrorClusterTest {
         remote.wipe(NODE);
         remote.start(NODE);
         awaitRemote();
+        awaitMirror(mirror -> mirror.getError() == MirrorError.MIRROR_ERROR_UNAUTHENTICATED);
+        patiently().during(STALE_AFTER.multipliedBy(2)).until(() -> mirror().getInstances() == 2);
         grant("token:link", "orders", "billing");
 
         patiently().until(() -> discover("billing").getTotal() == 0);
@@ -367,6 +436,23 @@ class SecuredMirrorClusterTest {
         return federation().discoverInCluster(request(service));
     }
 
+    private DiscoverResponse withFailover(String service) {
+        return federation()
+                .discoverWithFailover(
+                        DiscoverRequest.newBuilder().setService(service).build());
+    }
+
+    /** Returns the service of each instance in the next complete snapshot. */
+    private static List<String> nextSnapshot(Iterator<WatchResponse> watch) {
+        List<String> services = new ArrayList<>();
+        for (WatchResponse message = watch.next(); !message.hasSynced(); message = watch.next()) {
+            message.getSnapshot()
+                    .getInstancesList()
+                    .forEach(it -> services.add(it.getSpec().getKey().getService()));
+        }
+        return services;
+    }
+
     private static DiscoverRequest request(String service) {
         return DiscoverRequest.newBuilder()
                 .setCluster("west")
@@ -403,6 +489,11 @@ class SecuredMirrorClusterTest {
                                         .setTtlMillis(ttlMillis)
                                         .setNeverRemove(true)))
                         .build());
+    }
+
+    private void revoke(String who) {
+        AccessServiceGrpc.newBlockingStub(asOperator())
+                .revokeGrant(RevokeGrantRequest.newBuilder().setWho(who).build());
     }
 
     private void grant(String who, String... services) {

@@ -20,7 +20,8 @@ public record FederationConfig(Duration staleAfter, boolean preferStaleLocal, in
         return new FederationConfig(
                 section.duration("federation.stale-after", "30s", "1s..1h", """
                         The age beyond which a mirror is stale. A stale mirror is still served, but failover prefers other clusters. The
-                        node checks the age every 5 s, or every third of this time if that is shorter."""),
+                        node checks the age every 5 s, or every third of this time if that is shorter. A mirror is emptied once its remote
+                        has denied access for this time."""),
                 section.flag("federation.prefer-stale-local", false, """
                         Whether the local instances stay first in the [failover order](../guides/federation.md#failover-order) while this
                         node has no quorum."""),

@@ -62,7 +62,7 @@ final class LinkCheck {
                         // The new home of a namespace rejects it until the old home has given it up.
                         wrongCluster -> result.accept(
                                 remote.homeNamespaces().contains(namespace) ? PASSED : Optional.of(wrongCluster)),
-                        failure -> result.accept(homeOnly && isDenial(failure) ? PASSED : Optional.of(failure))));
+                        failure -> result.accept(homeOnly && failure.isDenial() ? PASSED : Optional.of(failure))));
     }
 
     /** Returns the reason why the old home may still accept a namespace that moves, or empty if it has given up all of them. */
@@ -178,9 +178,5 @@ final class LinkCheck {
         return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
                 .thenApply(done ->
                         reads.stream().flatMap(read -> read.join().stream()).findFirst());
-    }
-
-    private static boolean isDenial(LinkFailure failure) {
-        return failure.kind() == Kind.UNAUTHENTICATED || failure.kind() == Kind.PERMISSION_DENIED;
     }
 }

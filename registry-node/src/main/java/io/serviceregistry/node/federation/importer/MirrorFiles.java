@@ -155,12 +155,17 @@ public final class MirrorFiles {
         void saveLater(long snapshots) {
             MirrorContent now = content.get().map(MirrorCheckpoint::content).orElse(null);
             if (snapshots != seenSnapshots) {
-                saveAfter(SNAPSHOT_DELAY, snapshotScheduled);
+                saveSoon();
             } else if (now != seenContent) {
                 saveAfter(CHANGE_DELAY, changeScheduled);
             }
             seenSnapshots = snapshots;
             seenContent = now;
+        }
+
+        /** Schedules a write as after a snapshot. */
+        void saveSoon() {
+            saveAfter(SNAPSHOT_DELAY, snapshotScheduled);
         }
 
         private void saveAfter(Duration delay, AtomicBoolean scheduled) {

@@ -8,6 +8,7 @@ import io.serviceregistry.node.mirror.MirrorQuota;
 import io.serviceregistry.node.mirror.MirrorView;
 import io.serviceregistry.node.mirror.MirrorWriter;
 import io.serviceregistry.node.mirror.NamespaceMirror;
+import io.serviceregistry.node.mirror.RemotePosition;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -53,6 +54,10 @@ final class NamespaceImporter {
 
     private @Nullable LinkFailure failure;
     private OptionalLong roundTripMillis = OptionalLong.empty();
+
+    /** When the remote first denied access since the last successful read, or empty if it has not. */
+    private OptionalLong deniedSinceNanos = OptionalLong.empty();
+
     private boolean fresh;
     private boolean staleCheckScheduled;
     private boolean retentionScheduled;
@@ -96,6 +101,7 @@ final class NamespaceImporter {
     /** Called after a successful read. The backoff restarts only once a session has lasted, so that repeated failures slow down. */
     void onRead(long roundTripNanos) {
         roundTripMillis = OptionalLong.of(TimeUnit.NANOSECONDS.toMillis(roundTripNanos));
+        deniedSinceNanos = OptionalLong.empty();
         if (++readsInSession > 1 && applier.isFollowing()) {
             failedSessions = 0;
             rejections = 0;
@@ -128,6 +134,34 @@ final class NamespaceImporter {
                 ? backoff(staleAfterNanos, rejections++, MAX_REJECTION_BACKOFF * staleAfterNanos)
                 : backoff(MIN_BACKOFF_NANOS, failedSessions++, context.readIntervalNanos());
         retry = context.schedule(this::connect, delayNanos);
+    }
+
+    /**
+     * Called after a session has ended because the remote node at the given position denied access. Empties the mirror once that has lasted
+     * for the stale limit, which leaves time to correct a mistake. The denial of another cluster, or of one that is behind the mirror, does
+     * not count: that remote has lost its data, so nobody has withdrawn the access.
+     */
+    void onDenied(RemotePosition by) {
+        MirrorCheckpoint known = writer.checkpoint().orElse(null);
+        if (known == null
+                || known.content().size() == 0
+                || !known.position().isSameCluster(by)
+                || by.revision() < known.position().revision()) {
+            return;
+        }
+        long nowNanos = context.clock().monotonicNanos();
+        if (deniedSinceNanos.isEmpty()) {
+            deniedSinceNanos = OptionalLong.of(nowNanos);
+        } else if (nowNanos - deniedSinceNanos.getAsLong()
+                >= context.staleAfter().toNanos()) {
+            LOG.warn(
+                    "Removing all {} instances from the {}, because the remote has denied access for {} s",
+                    known.content().size(),
+                    this,
+                    TimeUnit.NANOSECONDS.toSeconds(nowNanos - deniedSinceNanos.getAsLong()));
+            writer.clear();
+            file.saveSoon();
+        }
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.serviceregistry.node.mirror.MirrorImportException;
 import io.serviceregistry.node.mirror.RemotePosition;
 import io.serviceregistry.node.net.listener.GrpcTransport;
 import io.serviceregistry.node.net.listener.ReloadingSslContext;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.ErrorReason;
@@ -30,8 +31,11 @@ import io.serviceregistry.proto.v1.ListRemotesResponse;
 import io.serviceregistry.proto.v1.ListServicesRequest;
 import io.serviceregistry.proto.v1.ListServicesResponse;
 import io.serviceregistry.proto.v1.ReadOptions;
+import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
+import io.serviceregistry.proto.v1.WhoAmIRequest;
+import io.serviceregistry.proto.v1.WhoAmIResponse;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -39,6 +43,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -99,7 +104,8 @@ final class RemoteConnection {
                 // The API rejects such a link, but the log or a backup may have one from an earlier release.
                 throw new MirrorImportException(
                         LinkFailure.Kind.TLS,
-                        "the token was not sent to " + address + ", because the link does not use TLS; enable TLS on the"
+                        "the token was not sent to " + address
+                                + ", because the link does not use TLS; enable TLS on the"
                                 + " remote, and connect again with a new invitation");
             }
             this.channel = builder.nameResolverFactory(HostNameResolver.of(destination, HostPort.HOSTS, order))
@@ -151,7 +157,7 @@ final class RemoteConnection {
         ClientCall<ListServicesRequest, ListServicesResponse> call = channel.newCall(
                 DiscoveryServiceGrpc.getListServicesMethod(),
                 CallOptions.DEFAULT.withDeadlineAfter(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS));
-        start(call, request, message -> response[0] = message, (status, trailers) -> {
+        start(call, remote.token(), request, message -> response[0] = message, (status, trailers) -> {
             if (!status.isOk()) {
                 boolean wrongCluster =
                         LinkFailureClassifier.reasonOf(trailers) == ErrorReason.ERROR_REASON_WRONG_CLUSTER;
@@ -173,12 +179,31 @@ final class RemoteConnection {
         });
     }
 
+    /**
+     * Reads the position of the remote node, or empty if that fails. The call has no token and needs no permission, so it also works while
+     * the remote denies the link.
+     */
+    void identify(Consumer<Optional<RemotePosition>> onResult) {
+        WhoAmIResponse[] response = {WhoAmIResponse.getDefaultInstance()};
+        ClientCall<WhoAmIRequest, WhoAmIResponse> call = channel.newCall(
+                AccessServiceGrpc.getWhoAmIMethod(),
+                CallOptions.DEFAULT.withDeadlineAfter(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS));
+        start(
+                call,
+                "",
+                WhoAmIRequest.getDefaultInstance(),
+                message -> response[0] = message,
+                (status, trailers) ->
+                        onResult.accept(status.isOk() ? findPosition(response[0].getHeader()) : Optional.empty()));
+    }
+
     /** Starts a watch, and returns a task that cancels it. The next message is requested only after the previous one was consumed. */
     Runnable watch(WatchRequest request, Consumer<WatchResponse> onMessage, BiConsumer<Status, Metadata> onClose) {
         ClientCall<WatchRequest, WatchResponse> call =
                 channel.newCall(DiscoveryServiceGrpc.getWatchMethod(), CallOptions.DEFAULT);
         start(
                 call,
+                remote.token(),
                 request,
                 message -> {
                     onMessage.accept(message);
@@ -207,6 +232,7 @@ final class RemoteConnection {
                         CallOptions.DEFAULT
                                 .withDeadlineAfter(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                                 .withMaxInboundMessageSize(MAX_LISTING_BYTES)),
+                remote.token(),
                 ListRemotesRequest.newBuilder().setIncludeAdopted(true).build(),
                 message -> response[0] = message,
                 (status, trailers) -> {
@@ -228,12 +254,24 @@ final class RemoteConnection {
                 });
     }
 
+    private static Optional<RemotePosition> findPosition(ResponseHeader header) {
+        try {
+            return Optional.of(RemoteMessageDecoder.position(header));
+        } catch (MirrorImportException e) {
+            return Optional.empty();
+        }
+    }
+
     private <Q, R> void start(
-            ClientCall<Q, R> call, Q request, Consumer<R> onMessage, BiConsumer<Status, Metadata> onClose) {
+            ClientCall<Q, R> call,
+            String token,
+            Q request,
+            Consumer<R> onMessage,
+            BiConsumer<Status, Metadata> onClose) {
         Metadata headers = new Metadata();
         headers.put(ConsumerHeader.KEY, ConsumerHeader.FEDERATION);
-        if (!remote.token().isEmpty()) {
-            headers.put(AUTHORIZATION, "Bearer " + remote.token());
+        if (!token.isEmpty()) {
+            headers.put(AUTHORIZATION, "Bearer " + token);
         }
         call.start(
                 new ClientCall.Listener<>() {

@@ -5,6 +5,7 @@ import io.serviceregistry.internal.AddressOrder;
 import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.mirror.LinkFailure;
 import io.serviceregistry.node.mirror.MirrorImportException;
+import io.serviceregistry.node.mirror.RemotePosition;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -95,5 +96,10 @@ final class RemoteLink {
             withCertificate = !withCertificate;
         }
         List.copyOf(sessions).forEach(session -> session.end(failure, false));
+    }
+
+    /** Ends all sessions after the remote node at the given position has rejected the link's credentials. */
+    void deny(LinkFailure failure, RemotePosition by) {
+        List.copyOf(sessions).forEach(session -> session.endDenied(failure, by));
     }
 }

@@ -96,6 +96,14 @@ final class WatchSession {
         }
     }
 
+    /** Like {@link #end}, after the remote node at the given position has denied access to the namespace. */
+    void endDenied(LinkFailure failure, RemotePosition by) {
+        if (!ended) {
+            end(failure, false);
+            importer.onDenied(by);
+        }
+    }
+
     private void read() {
         long startNanos = context.clock().monotonicNanos();
         connection()
@@ -217,6 +225,26 @@ final class WatchSession {
     }
 
     private void fail(LinkFailure failure) {
+        if (failure.isDenial()) {
+            // The error does not show whether the remote has withdrawn the access, or has lost its grants with its
+            // data.
+            connection()
+                    .identify(found ->
+                            run(() -> found.ifPresentOrElse(by -> deny(failure, by), () -> endAffected(failure))));
+        } else {
+            endAffected(failure);
+        }
+    }
+
+    private void deny(LinkFailure failure, RemotePosition by) {
+        if (failure.kind() == Kind.PERMISSION_DENIED) {
+            endDenied(failure, by); // other namespaces may be unaffected
+        } else {
+            link.deny(failure, by);
+        }
+    }
+
+    private void endAffected(LinkFailure failure) {
         if (failure.kind() == Kind.PERMISSION_DENIED || failure.kind() == Kind.PROTOCOL) {
             end(failure, false); // other namespaces may be unaffected
         } else {
