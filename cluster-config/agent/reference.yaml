@@ -94,8 +94,9 @@ services:
       - name: queue
         ttl: 30s
 
-# The agent's API (--api-port) serves JSON on 127.0.0.1. Every route accepts ?namespace=. Any local program can use it with the
-# agent's registry permissions, unless --api-token-file requires `Authorization: Bearer`. Requests from web pages are rejected.
+# The agent's API (--api-port) serves JSON on 127.0.0.1. Every route accepts ?namespace=. Callers act with the agent's
+# registry permissions, so an agent with credentials needs --api-token-file, whose secret callers send as `Authorization: Bearer`.
+# Requests from web pages are rejected.
 #
 #   GET    /v1/services/SERVICE                    healthy instances, `revision`, `age_millis`, `connected`
 #   GET    /v1/services/SERVICE?after=REVISION     long poll: responds when the revision differs, or after &wait=30s (at most 5m)

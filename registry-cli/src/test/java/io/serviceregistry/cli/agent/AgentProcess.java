@@ -70,7 +70,7 @@ public final class AgentProcess {
     }
 
     /** Calls the agent's API and returns the raw HTTP response. Single quotes represent double quotes in both request and response. */
-    String call(String request, String body) throws IOException {
+    public String call(String request, String body) throws IOException {
         return call(request, "Host: localhost\r\nAuthorization: Bearer " + TOKEN, body);
     }
 

@@ -176,6 +176,8 @@ class ConsulAgentClusterTest {
         assertThat(call("PUT /v1/agent/reload", "")).startsWith("500").contains("typo.hcl:2: the key prot");
         awaitChecks("new", "");
 
+        write("consul.d/typo.hcl", "verify_outgoing = true");
+        assertThat(call("PUT /v1/agent/reload", "")).startsWith("500").contains("--allow-ignored verify_outgoing");
         Files.delete(folder.resolve("agent/consul.d/typo.hcl"));
         TestProcesses.signal("HUP", agent.process);
         awaitChecks("new", "disk=passing serfHealth=passing service:new=passing");

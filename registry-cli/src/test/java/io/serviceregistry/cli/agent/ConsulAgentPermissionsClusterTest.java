@@ -16,6 +16,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that results end if their reporter loses a permission. The agent may register only its node, so it cannot even see the services. */
+/**
+ * Tests an agent with credentials: when it starts, and that results end if their reporter loses a permission. The agent may register only
+ * its node, so it cannot even see the services.
+ */
 @Timeout(240)
 class ConsulAgentPermissionsClusterTest {
     @TempDir
@@ -118,6 +122,35 @@ class ConsulAgentPermissionsClusterTest {
         awaitStatus("DOWN");
         register("service", "{'Name': 'pay'}");
         awaitStatus("UP");
+    }
+
+    @Test
+    void startsWithAnIgnoredSecuritySettingOnlyIfItIsAllowed() throws Exception {
+        Files.writeString(
+                folder.resolve("consul.hcl"),
+                "node_name = \"h1\"\nverify_outgoing = true\nacl { default_policy = \"deny\" }");
+
+        startAgent("data", "--allow-ignored=verify_outgoing");
+        assertRefusesToStart("consul.hcl:3: ignoring acl.default_policy changes behavior");
+
+        startAgent("data", "--allow-ignored=verify_outgoing,acl.default_policy");
+        agent.awaitLog("Consul API at");
+    }
+
+    @Test
+    void doesNotServeItsApiToEveryLocalUserIfItHasCredentials() throws Exception {
+        startAgent("data", "--api-port=0");
+
+        assertRefusesToStart("--api-port needs --api-token-file");
+    }
+
+    private void assertRefusesToStart(String reason) throws InterruptedException {
+        agent.awaitLog(reason);
+        assertThat(agent.process.waitFor(30, TimeUnit.SECONDS))
+                .as("the agent has exited")
+                .isTrue();
+        assertThat(agent.process.exitValue()).isEqualTo(2);
+        assertThat(folder.resolve("agent/log")).content().doesNotContain("API at");
     }
 
     private void startAgent(String data, String... options) throws IOException {

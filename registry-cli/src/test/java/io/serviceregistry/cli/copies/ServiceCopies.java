@@ -57,7 +57,8 @@ final class ServiceCopies implements AutoCloseable {
         ManagedChannel opened = channel.build();
         resources.push(opened::shutdownNow);
         xdsChannel = opened;
-        agent = new AgentProcess(directory.resolve("agent"), withOptions("--config=.", "--api-port=0"));
+        agent = new AgentProcess(
+                directory.resolve("agent"), withOptions("--config=.", "--api-port=0", "--api-token-file=token"));
         resources.push(() -> agent.process.destroyForcibly().waitFor());
     }
 
@@ -112,7 +113,7 @@ final class ServiceCopies implements AutoCloseable {
     }
 
     private String readAgent(String target) throws IOException {
-        String response = agent.call("GET /v1/services/" + target, "Host: localhost", "");
+        String response = agent.call("GET /v1/services/" + target, "");
         if (!response.startsWith("200")) {
             throw new IOException(response);
         }

@@ -183,7 +183,9 @@ public final class ConsulAgent {
     public CompletableFuture<ConsulReply> reload() {
         return write(unused -> {
             try {
-                apply(options.readConfig());
+                ConsulAgentConfig next = options.readConfig();
+                options.requireLostSettingsAllowed(next);
+                apply(next);
             } catch (DefinitionException e) {
                 log.accept("Keeping the previous Consul configuration: " + e.getMessage());
                 throw new ConsulRequestException(500, "Failed to reload the configuration: " + e.getMessage());

@@ -34,16 +34,12 @@ public final class AgentCommand extends CliCommand {
     boolean validate;
 
     @Option(
-            names = "--strict",
-            description = "With --validate, also exit with 2 if --config causes a warning, or if --consul-config has"
-                    + " an ignored setting without which the host behaves differently.")
-    boolean strict;
-
-    @Option(
             names = "--allow-ignored",
             paramLabel = "SETTING",
             split = ",",
-            description = "Ignored Consul settings that do not fail --strict, such as ports.dns after DNS has moved.")
+            description =
+                    "Settings in --consul-config that the agent may ignore although the host then behaves differently,"
+                            + " such as ports.dns after DNS has moved. With any other such setting, the agent exits with 2.")
     List<String> allowedIgnored = new ArrayList<>();
 
     @Option(
@@ -69,7 +65,7 @@ public final class AgentCommand extends CliCommand {
             names = "--api-port",
             paramLabel = "PORT",
             description = "Port of the agent API on 127.0.0.1, or 0 for any free port. API callers get the agent's"
-                    + " permissions. Default: disabled.")
+                    + " permissions, so an agent with credentials needs --api-token-file. Default: disabled.")
     @Nullable
     Integer apiPort;
 

@@ -60,13 +60,16 @@ final class AgentRunner {
         DefinitionFileWatcher files = options.config == null ? null : new DefinitionFileWatcher(options.config);
         String token = options.apiTokenFile == null ? null : token(options.apiTokenFile);
         ConsulAgentRunner consul = options.consul.isEnabled()
-                ? new ConsulAgentRunner(session, options.consul, options.allowedHosts)
+                ? new ConsulAgentRunner(session, options.consul, options.allowedHosts, options.allowedIgnored)
                 : null;
         AgentListenAddresses addresses = new AgentListenAddresses("--api-bind", options.apiBind, options.allowedHosts);
         if (options.validate) {
-            boolean consulValid = consul == null || consul.validate(options.strict, options.allowedIgnored);
+            boolean consulValid = consul == null || consul.validate();
             boolean filesValid = files == null || validate(files.definitions(), files.warnings());
             return (consulValid && filesValid ? CliExitCode.OK : CliExitCode.USAGE).number();
+        }
+        if (consul != null) {
+            consul.requireLostSettingsAllowed();
         }
         session.terminal().neverBlock();
         SignalHandlers.handleHangUp(
@@ -206,7 +209,7 @@ final class AgentRunner {
             definitions.errors().forEach(mistake -> session.terminal().notice(TerminalEscaper.escape(mistake)));
             session.terminal().print(summary(definitions));
         });
-        return definitions.errors().isEmpty() && (!options.strict || warnings.isEmpty());
+        return definitions.errors().isEmpty();
     }
 
     private String summary(InstanceDefinitionSet definitions) {
@@ -222,8 +225,9 @@ final class AgentRunner {
         require(
                 config != null || !options.consul.config.isEmpty() || !options.validate,
                 "--validate needs --config or --consul-config");
-        require(options.validate || !options.strict, "--strict needs --validate");
-        require(options.strict || options.allowedIgnored.isEmpty(), "--allow-ignored needs --strict");
+        require(
+                options.allowedIgnored.isEmpty() || !options.consul.config.isEmpty(),
+                "--allow-ignored needs --consul-config");
         require(
                 consul || !(options.consul.localScripts || options.consul.remoteScripts),
                 "script check options need --consul");
@@ -239,6 +243,11 @@ final class AgentRunner {
         require(
                 options.apiBind.isEmpty() || options.apiTokenFile != null,
                 "--api-bind needs --api-token-file, because callers get the agent's permissions");
+        require(
+                port == null
+                        || options.apiTokenFile != null
+                        || !session.credentialsResolver().withoutLogin().identifiesCaller(),
+                "--api-port needs --api-token-file, because every local user would get the permissions of the agent's credentials");
         Path stateFolder = options.stateFile == null
                 ? null
                 : options.stateFile.toAbsolutePath().getParent();

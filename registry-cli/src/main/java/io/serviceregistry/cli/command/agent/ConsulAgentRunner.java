@@ -16,7 +16,6 @@ import io.serviceregistry.cli.agent.consul.ConsulAgent;
 import io.serviceregistry.cli.agent.consul.ConsulAgentOptions;
 import io.serviceregistry.cli.agent.consul.api.ConsulProxyServer;
 import io.serviceregistry.cli.agent.consul.config.ConsulAgentConfig;
-import io.serviceregistry.cli.agent.consul.config.LostConsulSetting;
 import io.serviceregistry.cli.agent.consul.upstream.AgentIdentity;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulUpstream;
 import io.serviceregistry.cli.agent.consul.upstream.UpstreamNodeFinder;
@@ -52,7 +51,11 @@ final class ConsulAgentRunner {
     private @Nullable EventLoopGroup eventLoop;
 
     /** Validates the options and reads the configuration files. */
-    ConsulAgentRunner(CliInvocationContext session, ConsulAgentArguments arguments, List<String> allowedHosts) {
+    ConsulAgentRunner(
+            CliInvocationContext session,
+            ConsulAgentArguments arguments,
+            List<String> allowedHosts,
+            List<String> allowedIgnored) {
         this.session = session;
         this.arguments = arguments;
         Duration ttl = Objects.requireNonNullElse(arguments.ttl, DEFAULT_TTL);
@@ -74,7 +77,8 @@ final class ConsulAgentRunner {
                 ttl,
                 Objects.requireNonNullElseGet(arguments.dataDirectory, session::stateDirectory),
                 arguments.localScripts,
-                arguments.remoteScripts);
+                arguments.remoteScripts,
+                allowedIgnored);
         try {
             config = options.readConfig();
             node = options.nodeName(config);
@@ -90,8 +94,17 @@ final class ConsulAgentRunner {
                 "--consul-bind with enable_script_checks would let callers on the network run commands; use enable_local_script_checks");
     }
 
-    /** Prints what the configuration files define. Returns false if {@code strict} is set and they have a lost setting that is not allowed. */
-    boolean validate(boolean strict, List<String> allowed) {
+    /** Fails if the configuration files have a lost setting that is not allowed. */
+    void requireLostSettingsAllowed() {
+        try {
+            options.requireLostSettingsAllowed(config);
+        } catch (DefinitionException e) {
+            throw new CliException(CliExitCode.USAGE, "USAGE", e.getMessage());
+        }
+    }
+
+    /** Prints what the configuration files define. Returns false if they have a lost setting that is not allowed. */
+    boolean validate() {
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("node", node);
         ArrayNode services = json.putArray("services");
         config.services().forEach(service -> services.add(service.json()));
@@ -108,23 +121,15 @@ final class ConsulAgentRunner {
                         .put("name", setting.name())
                         .put("location", setting.location())
                         .put("consequence", setting.consequence()));
-        List<String> failing = config.lostSettings().stream()
-                .filter(setting -> strict && allowed.stream().noneMatch(setting::isNamed))
-                .map(LostConsulSetting::name)
-                .toList();
+        Optional<String> remedy = options.findRemedy(config);
         session.print(json, () -> {
             config.warnings()
                     .forEach(warning -> session.terminal().notice("warning: " + TerminalEscaper.escape(warning)));
             session.terminal()
                     .print("Consul node " + node + "; services: " + services.size() + ", checks: " + checks.size());
-            if (!failing.isEmpty()) {
-                session.terminal()
-                        .notice(
-                                "The host would behave differently. Once you have dealt with these settings, pass --allow-ignored "
-                                        + TerminalEscaper.escape(String.join(",", failing)));
-            }
+            remedy.map(TerminalEscaper::escape).ifPresent(session.terminal()::notice);
         });
-        return failing.isEmpty();
+        return remedy.isEmpty();
     }
 
     /** Starts the Consul API and the node. {@code onLeave} runs if a caller makes the node leave. */

@@ -48,7 +48,8 @@ class ConsulAgentIntegrationTest {
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         ConsulUpstream upstream =
                 new ConsulUpstream(loops.next(), new SystemCliClock(), new AgentIdentity(null, null, null), "h1");
-        var options = new ConsulAgentOptions(List.of(), "h1", "", Duration.ofSeconds(1), folder, false, false);
+        var options =
+                new ConsulAgentOptions(List.of(), "h1", "", Duration.ofSeconds(1), folder, false, false, List.of());
         CompletableFuture<Boolean> disk = new CompletableFuture<>();
         try (RegistryClient client = RegistryClient.builder().addresses(address).build();
                 AgentCheckRunner checks = new AgentCheckRunner(client, log::add)) {

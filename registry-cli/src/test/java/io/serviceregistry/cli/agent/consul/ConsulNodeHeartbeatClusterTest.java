@@ -97,7 +97,7 @@ class ConsulNodeHeartbeatClusterTest {
     }
 
     private ConsulNodeHeartbeat accepted(Duration ttl) {
-        var options = new ConsulAgentOptions(List.of(), "h1", "", ttl, folder, false, false);
+        var options = new ConsulAgentOptions(List.of(), "h1", "", ttl, folder, false, false, List.of());
         var heartbeat = new ConsulNodeHeartbeat(upstream, clock, ttl);
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(heartbeat.send(options.readConfig(), "127.0.0.1"))

@@ -75,7 +75,8 @@ class SlowRegistryIntegrationTest {
         String address = "127.0.0.1:" + registry.getAddress().getPort();
         EventLoop loop = loops.next();
         ConsulUpstream upstream = new ConsulUpstream(loop, cacheClock, new AgentIdentity(null, null, null), "h1");
-        var options = new ConsulAgentOptions(List.of(), "h1", "", Duration.ofMinutes(5), folder, false, false);
+        var options =
+                new ConsulAgentOptions(List.of(), "h1", "", Duration.ofMinutes(5), folder, false, false, List.of());
         client = RegistryClient.builder().addresses(address).build();
         checks = new AgentCheckRunner(client, line -> {});
         agent = new ConsulAgent(options, options.readConfig(), upstream, checks, new SystemCliClock(), line -> {});

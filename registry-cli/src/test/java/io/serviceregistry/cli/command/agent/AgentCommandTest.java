@@ -27,14 +27,15 @@ class AgentCommandTest {
         --api-port 0 --state-file ~/absent/state | 2 | a writable folder
         --validate --consul-config ~/web.hcl --enable-local-script-checks --consul-node a | 0 | Consul node a; services: 1, checks: 1
         --validate --consul-config ~/web.hcl | 2 | script checks are disabled
-        --validate --consul-node a --consul-config ~/dns.hcl | 0 | dns.hcl:2: ignoring ports.dns changes behavior: the agent answers no DNS
-        --validate --consul-node a --consul-config ~/dns.hcl --strict | 2 | pass --allow-ignored ports.dns,ui
-        --validate --consul-node a --consul-config ~/dns.hcl --strict -o json | 2 | "lost_settings":[{"name":"ports.dns",
-        --validate --consul-node a --consul-config ~/dns.hcl --strict --config ~/good.yaml --allow-ignored ui | 2 | pass --allow-ignored ports.dns
-        --validate --consul-node a --consul-config ~/dns.hcl --strict --allow-ignored ui,ports.dns | 0 | not needed: data_dir
-        --validate --config ~/good.yaml --strict | 0 | instances: 1, errors: 0
-        --consul --strict | 2 | needs --validate
-        --validate --config ~/good.yaml --allow-ignored ui | 2 | needs --strict
+        --validate --consul-node a --consul-config ~/dns.hcl | 2 | dns.hcl:2: ignoring ports.dns changes behavior: the agent answers no DNS
+        --validate --consul-node a --consul-config ~/dns.hcl | 2 | pass --allow-ignored ports.dns,ui
+        --validate --consul-node a --consul-config ~/dns.hcl -o json | 2 | "lost_settings":[{"name":"ports.dns",
+        --validate --consul-node a --consul-config ~/dns.hcl --config ~/good.yaml --allow-ignored ui | 2 | pass --allow-ignored ui,ports.dns
+        --validate --consul-node a --consul-config ~/dns.hcl --allow-ignored ui,ports.dns | 0 | not needed: data_dir
+        --validate --config ~/good.yaml --allow-ignored ui | 2 | needs --consul-config
+        --validate --config ~/good.yaml --api-port 0 --token-file ~/token | 2 | --api-port needs --api-token-file
+        --validate --config ~/good.yaml --api-port 0 --token-file ~/token --api-token-file ~/token | 0 | errors: 0
+        --validate --config ~/good.yaml --api-port 0 | 0 | errors: 0
         --consul-config ~/absent | 2 | no such file or folder
         --consul-node a/b | 2 | node name 'a/b'
         --consul-servers n1 | 2 | HOST:PORT
@@ -54,6 +55,7 @@ class AgentCommandTest {
                 folder.resolve("web.hcl"),
                 "service { name = \"web\", check { args = [\"true\"], interval = \"1s\" } }");
         Files.writeString(folder.resolve("dns.hcl"), "data_dir = \"/opt/consul\"\nports { dns = 53 }\nui = true");
+        Files.writeString(folder.resolve("token"), "a-token-of-this-test");
         RecordingTerminal printed = new RecordingTerminal();
         String[] words = Stream.of(("agent " + options).split(" "))
                 .map(word -> word.replace("~", folder.toString()))
