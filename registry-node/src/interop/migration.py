@@ -2,6 +2,7 @@
 
 Consul has a server and two hosts with agents. Each host has a resolver that at first asks its local agent. The
 resolvers and a real Prometheus must never miss an instance, although three of the four services have only one.
+Consul's ACLs protect its keys, and the registry, which has no access control, must not weaken them.
 
 At the end, one agent is replaced without the overlap that the guide asks for. That measures the gap which the overlap
 avoids, and shows that the readers notice a loss.
@@ -17,7 +18,16 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from migration_hosts import CONSUL_SERVER, Host, connect_hosts, printed, start_consul_server
+from migration_hosts import (
+    CONSUL_SERVER,
+    MASTER_TOKEN,
+    Host,
+    call_consul,
+    connect_hosts,
+    printed,
+    protect_keys,
+    start_consul_server,
+)
 from migration_readers import Prometheus, Reader, Resolver
 from stage import PATIENCE_SECONDS, Cluster, call, expect, perform, say, soon
 
@@ -53,12 +63,13 @@ EXTERNAL = {
 # On an overloaded machine, the restart of an agent takes longer than the default TTL.
 LONG_TTL = f" --consul-ttl {PATIENCE_SECONDS}s"
 AGENT_BESIDE = printed("consul-agent.md", "registryctl agent .* --consul-port 0") + LONG_TTL
-AGENT = printed("consul-agent.md", "registryctl agent --address .* /etc/consul.d") + LONG_TTL
+AGENT = printed("consul-agent.md", "registryctl agent --address .* --allow-ignored addresses.dns") + LONG_TTL
 LEAVE = printed("consul-agent.md", "consul .*")
 
 
 def settings(bridge: bool) -> dict[str, object]:
-    consul = {"enabled": True, "port": 8500, "datacenter": "dc1"} | ({"bridge": f"http://{CONSUL}"} if bridge else {})
+    url = f"http://:{MASTER_TOKEN}@{CONSUL}"
+    consul = {"enabled": True, "port": 8500, "datacenter": "dc1"} | ({"bridge": url} if bridge else {})
     return {"consul": consul, "dns": {"enabled": True}}
 
 
@@ -82,6 +93,7 @@ class Migration:
     def __init__(self) -> None:
         connect_hosts()
         self.server = start_consul_server()
+        self._app_token = protect_keys()
         self.h1 = Host("h1", H1, [8080, 5432, 9100], {"services": [WEB, DB], "check": SLOW_NODE_CHECK})
         self.h2 = Host("h2", H2, [8080, 3306], {"services": [WEB]})
         self.services = {self.h1: ["web", "db"], self.h2: ["web"]}
@@ -99,6 +111,7 @@ class Migration:
         self.cluster = Cluster(settings(bridge=True))
         self.cluster.await_ready()
         self._await_bridge(0)
+        self._check_forwarded_keys()
 
     def move_the_readers(self) -> None:
         self._move_readers(list(Cluster.HOSTS.values()), REGISTRY, TARGETS | {f"rack {H1}:9100"})
@@ -114,8 +127,10 @@ class Migration:
         await_passing(REGISTRY, "billing-db", [H2])
 
     def replace_the_agents(self) -> None:
-        validate = printed("consul-agent.md", "registryctl agent .* --validate .*")
+        validate = printed("consul-agent.md", "registryctl agent .* --validate")
         expect("validation warns of DNS", "answers no DNS queries" in self.h1.run(validate, status=2), True)
+        unprepared = AGENT_BESIDE.replace("--allow-ignored addresses.dns", "")
+        expect("a start fails too", "answers no DNS queries" in self.h1.run(unprepared, status=2), True)
         for host, services in self.services.items():
             host.run(f"{validate} --allow-ignored addresses.dns")
             host.start_agent(AGENT_BESIDE)
@@ -129,6 +144,9 @@ class Migration:
             say(f"{host.name}: localhost:8500 was closed for {time.monotonic() - stopped:.1f} s")
             host.await_agent_log("is registered")
             expect("the agent lists web", '"web"' in host.run("curl -sSf 127.0.0.1:8500/v1/agent/services"), True)
+            read = "curl -s -o /dev/null -w %{http_code} 127.0.0.1:8500/v1/kv/password"
+            expect("a key through the agent without a token", host.run(read), "403")
+            expect("a key through the agent with a token", host.run(f"{read}?token={self._app_token}"), "200")
 
     def retire_consul(self) -> None:
         await_passing(CONSUL, "web", [copy_of("h1"), copy_of("h2")])
@@ -165,6 +183,14 @@ class Migration:
         self.h1.run(printed("migrate.md", "registryctl apply .* --prune .*"))
         await_passing(CONSUL, "node-exporter", ["h1"])
         await_passing(CONSUL, "billing-db", ["billing"])
+
+    def _check_forwarded_keys(self) -> None:
+        key, token = "kv/password?raw", self._app_token
+        expect("a write with a Consul token", call_consul(key, "PUT", "s3cret", token, at=REGISTRY)[0], 200)
+        for server in (CONSUL, REGISTRY):
+            expect(f"a read without a token at {server}", call_consul(key, at=server)[0], 403)
+            expect(f"a write without a token at {server}", call_consul(key, "PUT", "changed", at=server)[0], 403)
+            expect(f"a read with a token at {server}", call_consul(key, token=token, at=server), (200, "s3cret"))
 
     def _register_with_curl(self) -> None:
         self.h1.put("agent/service/register", EXPORTER)

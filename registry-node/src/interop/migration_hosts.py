@@ -6,12 +6,16 @@ import shlex
 import signal
 import subprocess
 import sys
+import urllib.error
+import urllib.request
 from pathlib import Path
 
 from stage import CHECKOUT, HERE, PATIENCE_SECONDS, Cluster, expect, launch, soon
 
 GUIDES = HERE.parents[2] / "docs/guides"
 CONSUL_SERVER = "10.0.1.1"
+MASTER_TOKEN = "master-of-this-test"
+ANONYMOUS_ACCESSOR = "00000000-0000-0000-0000-000000000002"
 ADDRESSES = ",".join(f"{host}:7401" for host in Cluster.HOSTS.values())
 # Serves the ports in its arguments. The path /private needs a header, which only a check's whole definition has.
 SERVICES = """
@@ -50,7 +54,37 @@ def connect_hosts() -> None:
 def start_consul_server() -> subprocess.Popen[bytes]:
     addresses = [f"-bind={CONSUL_SERVER}", f"-client={CONSUL_SERVER}"]
     options = ["-server", "-bootstrap", "-node=consul-1", "-data-dir=consul-1", "-hcl=disable_update_check=true"]
+    acls = f'acl {{ enabled = true, default_policy = "allow", tokens {{ master = "{MASTER_TOKEN}" }} }}'
+    options += ['-hcl=primary_datacenter="dc1"', f"-hcl={acls}"]
     return launch("consul-1", "consul", "agent", *addresses, *options)
+
+
+def call_consul(
+    path: str, method: str = "GET", body: str | None = None, token: str = "", at: str = f"{CONSUL_SERVER}:8500"
+) -> tuple[int, str]:
+    """Returns the status and the body of a response from Consul's server, or from the Consul API at another address."""
+    url = f"http://{at}/v1/{path}"
+    headers = {"X-Consul-Token": token} if token else {}
+    request = urllib.request.Request(url, None if body is None else body.encode(), headers, method=method)
+    try:
+        with urllib.request.urlopen(request, timeout=PATIENCE_SECONDS) as response:
+            return response.status, response.read().decode()
+    except urllib.error.HTTPError as error:
+        return error.code, error.read().decode()
+
+
+def protect_keys() -> str:
+    """Denies all keys to Consul's anonymous callers, and returns a token that may write them."""
+
+    def put(path: str, body: object) -> dict[str, str]:
+        status, text = call_consul(path, "PUT", json.dumps(body), MASTER_TOKEN)
+        expect(f"the status of {path}, which returned {text!r}", status, 200)
+        return dict(json.loads(text))
+
+    soon(lambda: put("acl/policy", {"Name": "deny", "Rules": 'key_prefix "" { policy = "deny" }'}))
+    put("acl/policy", {"Name": "write", "Rules": 'key_prefix "" { policy = "write" }'})
+    soon(lambda: put(f"acl/token/{ANONYMOUS_ACCESSOR}", {"Policies": [{"Name": "deny"}]}))
+    return put("acl/token", {"Policies": [{"Name": "write"}]})["SecretID"]
 
 
 class Host:

@@ -10,6 +10,7 @@ import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.WeightValidator;
+import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -28,6 +29,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -148,11 +150,22 @@ public final class RegistrationOperations {
      */
     public <T> CompletableFuture<T> forward(
             ApiCaller caller, String auditText, Supplier<CompletableFuture<T>> write, RequiredPermission... needs) {
+        return forwardWithPermissions(caller, auditText, permissions -> write.get(), needs);
+    }
+
+    /** Like {@link #forward}, for a write that depends on the permissions with which the caller was authorized. */
+    public <T> CompletableFuture<T> forwardWithPermissions(
+            ApiCaller caller,
+            String auditText,
+            Function<Permissions, CompletableFuture<T>> write,
+            RequiredPermission... needs) {
         AdmittedRequest ticket = admission.admit(caller, ApiRequestKind.REGISTER, needs);
         return admission
                 .audit(ticket, () -> auditText)
                 .track(
-                        admission.authorizeLinearizably(ticket).thenCompose(allowed -> write.get()),
+                        admission
+                                .authorizeLinearizably(ticket)
+                                .thenCompose(allowed -> write.apply(allowed.permissions())),
                         done -> OptionalLong.empty());
     }
 

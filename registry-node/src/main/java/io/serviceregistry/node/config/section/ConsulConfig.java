@@ -53,9 +53,9 @@ public record ConsulConfig(
                 The port of the Consul API. 0 means the node's HTTP port. Consul's default is 8500.""");
         String bridge = section.text(BRIDGE, "", """
                 The URL of a Consul agent to synchronize the catalog with, such as `http://:TOKEN@consul-1:8500`. The value must be the same
-                on every node. Unless `kv.enabled` is set, requests for KV, sessions and events are forwarded to Consul with the token in
-                this URL. Give that token access only to the keys that callers may use. Read [Migration](../guides/migrate.md#from-consul)
-                before you set this key.""");
+                on every node. Unless `kv.enabled` is set, requests for KV, sessions and events are
+                [forwarded to Consul](consul-api.md#without-kvenabled). Read [Migration](../guides/migrate.md#from-consul) before you set
+                this key.""");
         return new ConsulConfig(
                 protocol,
                 Optional.of(bridge).filter(url -> !url.isEmpty()).map(url -> ServerUrl.parse(BRIDGE, url)),

@@ -40,8 +40,12 @@ public final class ExternalHttpClient {
 
     /** Returns a client that sends the URL's password as Consul's ACL token. */
     public static ExternalHttpClient forConsul(ServerUrl url) {
-        return new ExternalHttpClient(
-                url, TIMEOUT, Map.of("X-Consul-Token", url.password().strip()));
+        return forConsul(url, url.password().strip());
+    }
+
+    /** Returns a client that sends the given ACL token instead of the URL's password, or no token if it is empty. */
+    public static ExternalHttpClient forConsul(ServerUrl url, String token) {
+        return new ExternalHttpClient(url, TIMEOUT, token.isEmpty() ? Map.of() : Map.of("X-Consul-Token", token));
     }
 
     /** Sends a blocking request, with a body unless {@code json} is null. {@link #body} reads the response. */

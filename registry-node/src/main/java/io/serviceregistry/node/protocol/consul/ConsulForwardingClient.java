@@ -27,8 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * An asynchronous HTTP client that forwards requests to the bridged Consul with the bridge's token. Uses no thread while a blocking query
- * waits. Thread-safe.
+ * An asynchronous HTTP client that forwards requests to the bridged Consul. Uses no thread while a blocking query waits. Thread-safe.
  */
 final class ConsulForwardingClient {
     /**
@@ -40,7 +39,7 @@ final class ConsulForwardingClient {
     private static final long MAX_BODY_BYTES =
             Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 64);
 
-    private final ExternalHttpClient consul;
+    private final ServerUrl url;
     private final Executor executor;
     private final HttpClient client;
 
@@ -50,15 +49,21 @@ final class ConsulForwardingClient {
 
     /** Creates a client. Tasks on {@code executor} may block on DNS lookups. */
     ConsulForwardingClient(ServerUrl url, Executor executor) {
-        this.consul = ExternalHttpClient.forConsul(url);
+        this.url = url;
         this.executor = executor;
-        this.client = consul.newAsyncTransport(executor);
+        this.client = ExternalHttpClient.forConsul(url).newAsyncTransport(executor);
+    }
+
+    /** Returns the token in the bridge's URL, or an empty string if it has none. */
+    String bridgeToken() {
+        return url.password().strip();
     }
 
     /**
      * Returns Consul's response regardless of its status, or fails with a {@link ConsulApiException} or with the failure of {@code beforeBody}.
      *
      * @param target the encoded path below {@code /v1/}, with its query
+     * @param token the ACL token to send, or empty for none
      * @param beforeBody runs when the response headers arrive. The body is read only after its result completes, and is discarded if it
      *     fails
      * @param callerClosed aborts the request when it completes
@@ -66,11 +71,12 @@ final class ConsulForwardingClient {
     CompletableFuture<AggregatedHttpResponse> send(
             HttpMethod method,
             String target,
+            String token,
             byte[] body,
             Duration timeout,
             Supplier<CompletableFuture<?>> beforeBody,
             CompletableFuture<?> callerClosed) {
-        return CompletableFuture.supplyAsync(() -> request(method, target, body, timeout), executor)
+        return CompletableFuture.supplyAsync(() -> request(method, target, token, body, timeout), executor)
                 .thenCompose(request -> {
                     var exchange = client.sendAsync(request, HttpResponse.BodyHandlers.ofPublisher());
                     var unused = callerClosed.thenRun(() -> exchange.cancel(true));
@@ -111,8 +117,9 @@ final class ConsulForwardingClient {
         body.subscribe(reader);
     }
 
-    private HttpRequest request(HttpMethod method, String target, byte[] body, Duration timeout) {
-        return consul.asyncRequest("/v1/" + target)
+    private HttpRequest request(HttpMethod method, String target, String token, byte[] body, Duration timeout) {
+        return ExternalHttpClient.forConsul(url, token)
+                .asyncRequest("/v1/" + target)
                 .method(method.name(), HttpRequest.BodyPublishers.ofByteArray(body))
                 .timeout(timeout)
                 .build();

@@ -9,11 +9,11 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.QueryParamsBuilder;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.common.ExternalHttpClient;
-import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
@@ -36,9 +36,9 @@ import java.util.stream.Stream;
  * Forwards KV, session and event requests to the bridged Consul, so that an application that migrates to the registry keeps its
  * configuration.
  *
- * <p>Consul receives the bridge's token, which may write the whole catalog, and never the caller's. Therefore this class checks the
- * caller's permissions and rebuilds each request from its parsed parts, so that no other operation can reach Consul. Thread-safe and
- * non-blocking.
+ * <p>Consul receives the bridge's token only if access control is enforced and the caller's own grants allow the request. Otherwise it
+ * receives the caller's Consul token, if there is one, and applies its own ACLs. The bridge's token may write the whole catalog, so this
+ * class rebuilds each request from its parsed parts, and no other operation can reach Consul. Thread-safe and non-blocking.
  */
 final class ForwardingKvApi implements ConsulKvApi {
     /**
@@ -74,19 +74,18 @@ final class ForwardingKvApi implements ConsulKvApi {
         String target = target(call);
         if (call.parameter("index").matches("0*")) {
             return authorizeRead(call)
-                    .thenCompose(allowed -> send(call, target, new byte[0]))
+                    .thenCompose(token -> send(call, target, token, new byte[0]))
                     .thenApply(AggregatedHttpResponse::toHttpResponse);
         }
         long waitMillis = ConsulReadOptions.waitMillis(call.parameter("wait"));
         // Consul adds up to 1/16 of the wait time as jitter.
         Duration timeout = ExternalHttpClient.TIMEOUT.plusMillis(waitMillis + waitMillis / 16);
         return authorizeRead(call)
-                .thenCompose(allowed -> withPermits(
+                .thenCompose(token -> withPermits(
                         blockingQueries,
                         1,
                         MAX_BLOCKING_QUERIES + " blocking queries",
-                        // Authorize again, because the permission may have been revoked during the wait.
-                        () -> send(call, target, new byte[0], timeout, () -> authorizeRead(call))))
+                        () -> send(call, target, token, new byte[0], timeout, () -> authorizeAgain(call, token))))
                 .thenApply(AggregatedHttpResponse::toHttpResponse);
     }
 
@@ -108,20 +107,41 @@ final class ForwardingKvApi implements ConsulKvApi {
                         writeBytes,
                         call.request().content().length(),
                         MAX_PENDING_WRITE_BYTES + " bytes of writes",
-                        () -> registrations.forward(call.caller(), auditText, () -> send(call, target, body), needs))
+                        () -> registrations.forwardWithPermissions(
+                                call.caller(),
+                                auditText,
+                                permissions -> send(call, target, token(call, permissions, needs), body),
+                                needs))
                 .thenApply(AggregatedHttpResponse::toHttpResponse);
     }
 
     /**
      * Authorizes a forwarded read, linearizably unless it is a stale read. If access control is not enforced, there are no permissions to
-     * confirm, so reads are forwarded even without a quorum.
+     * confirm, so reads are forwarded even without a quorum. Returns the token for Consul.
      */
-    private CompletableFuture<AuthorizedConsulCatalog> authorizeRead(ConsulRequest call) {
+    private CompletableFuture<String> authorizeRead(ConsulRequest call) {
         RequiredPermission permission = permission(AccessVerb.DISCOVER, call);
         return catalogs.read(call.caller(), ReadConsistencyParameters.LOCAL, permission)
                 .thenCompose(authorized -> authorized.readView().permissions().unenforced() || call.has("stale")
                         ? completedFuture(authorized)
-                        : catalogs.read(call.caller(), ReadConsistencyParameters.LINEARIZABLE, permission));
+                        : catalogs.read(call.caller(), ReadConsistencyParameters.LINEARIZABLE, permission))
+                .thenApply(authorized -> token(call, authorized.readView().permissions(), permission));
+    }
+
+    /** Authorizes a blocking query after its wait, during which the caller may have lost the permission or the use of the bridge's token. */
+    private CompletableFuture<Void> authorizeAgain(ConsulRequest call, String sentToken) {
+        return authorizeRead(call).thenAccept(token -> {
+            if (!sentToken.equals(token) && !sentToken.equals(CallerConsulToken.of(call))) {
+                throw new ConsulApiException(403, "Permission denied");
+            }
+        });
+    }
+
+    /** Returns the token for Consul, or an empty string for none. A grant to {@code anonymous} never gives the use of the bridge's token. */
+    private String token(ConsulRequest call, Permissions permissions, RequiredPermission... needs) {
+        boolean granted =
+                !permissions.unenforced() && permissions.withoutAnonymous().allowsAll(List.of(needs));
+        return granted ? consul.bridgeToken() : CallerConsulToken.of(call);
     }
 
     private static RequiredPermission permission(AccessVerb verb, ConsulRequest call) {
@@ -129,17 +149,19 @@ final class ForwardingKvApi implements ConsulKvApi {
         return RequiredPermission.of(verb, new AccessScope(NAMESPACE, root.equals("txn") ? "kv" : root));
     }
 
-    private CompletableFuture<AggregatedHttpResponse> send(ConsulRequest call, String target, byte[] body) {
+    private CompletableFuture<AggregatedHttpResponse> send(
+            ConsulRequest call, String target, String token, byte[] body) {
         return withPermits(
                 otherRequests,
                 1,
                 MAX_OTHER_REQUESTS + " requests",
-                () -> send(call, target, body, ExternalHttpClient.TIMEOUT, () -> completedFuture(true)));
+                () -> send(call, target, token, body, ExternalHttpClient.TIMEOUT, () -> completedFuture(true)));
     }
 
     private CompletableFuture<AggregatedHttpResponse> send(
             ConsulRequest call,
             String target,
+            String token,
             byte[] body,
             Duration timeout,
             Supplier<CompletableFuture<?>> beforeBody) {
@@ -147,6 +169,7 @@ final class ForwardingKvApi implements ConsulKvApi {
         return consul.send(
                 call.request().method(),
                 target,
+                token,
                 body,
                 timeout,
                 beforeBody,

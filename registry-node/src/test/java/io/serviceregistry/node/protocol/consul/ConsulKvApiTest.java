@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
+import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.testkit.AuthFixtures;
@@ -26,6 +27,17 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the KV, session and event endpoints with and without a bridge. A mock HTTP server acts as the bridged Consul. */
 class ConsulKvApiTest {
+    private static final List<String> REQUESTS = List.of(
+            "GET kv/a",
+            "GET kv/a?index=6",
+            "PUT kv/a 1",
+            "DELETE kv/a",
+            "PUT txn []",
+            "GET session/list",
+            "PUT session/create",
+            "GET event/list",
+            "PUT event/fire/a");
+
     private final BlockingQueue<HttpExchange> forwarded = new LinkedBlockingQueue<>();
     private final HttpServer consul = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     private ConsulApiFixture agent;
@@ -62,23 +74,70 @@ class ConsulKvApiTest {
     }
 
     @Test
-    void forwardsARequestWithOnlyTheBridgeTokenAndReturnsTheResponse() throws Exception {
+    void forwardsARequestWithOnlyTheCallersTokenAndReturnsTheResponse() throws Exception {
         bridge();
         var response = agent.sendAsync(
                 "GET /_node/h/v1/kv/a%20%C3%BC+;b..c/?recurse&token=mine&separator=/",
-                "X-Consul-Token", "mine", "Authorization", "Bearer mine", "Cookie", "mine");
+                "X-Consul-Token", "other", "Authorization", "Bearer other", "Cookie", "other");
         HttpExchange request = next();
         assertThat(request.getRequestURI().getRawPath()).isEqualTo("/v1/kv/a%20%C3%BC%2B%3Bb..c/");
         assertThat(request.getRequestURI().getQuery().split("&", -1))
                 .containsExactlyInAnyOrder("recurse=", "separator=/");
-        assertThat(request.getRequestHeaders().get("X-Consul-Token")).containsExactly("bridge-secret");
-        assertThat(request.getRequestHeaders().values().toString()).doesNotContain("mine");
+        assertThat(request.getRequestHeaders().get("X-Consul-Token")).containsExactly("mine");
+        assertThat(request.getRequestHeaders().values().toString()).doesNotContain("other", "bridge-secret");
         request.getResponseHeaders().add("X-Consul-Token", "bridge-secret");
         respond(request, 200, "v".repeat(100_000));
 
         assertThat(response.join().body()).hasSize(100_000);
         assertThat(ConsulApiFixture.index(response.join())).isEqualTo(7);
         assertThat(response.join().headers().toString()).contains("sandbox").doesNotContain("bridge-secret");
+    }
+
+    @Test
+    void withoutAccessControlConsulGetsTheCallersConsulTokenOrNone() throws Exception {
+        bridge();
+        agent.node.applyAsOperator(AuthFixtures.grant("app", AccessRule.EVERYTHING));
+        for (String line : REQUESTS) {
+            assertThat(forwardedToken(line)).as(line).isNull();
+            assertThat(forwardedToken(line, "X-Consul-Token", "mine")).as(line).isEqualTo("mine");
+        }
+        assertThat(forwardedToken("GET kv/a?token=", "Authorization", "bearer mine"))
+                .isEqualTo("mine");
+        assertThat(forwardedToken("GET kv/a", "Authorization", "Basic dXNlcjpwYXNzd29yZA=="))
+                .isNull();
+        for (String ofTheRegistry : List.of(AuthFixtures.token("app"), "eyJhbGciOiJSUzI1NiJ9.e30.c2lnbmF0dXJl")) {
+            assertThat(forwardedToken("GET kv/a", "X-Consul-Token", ofTheRegistry))
+                    .isNull();
+        }
+        assertThat(agent.send("GET kv/a?token=two%0Alines")).isEqualTo("403 ACL not found");
+    }
+
+    @Test
+    void theBridgesTokenNeedsAGrantOfTheCallerItself() throws Exception {
+        bridge();
+        List<AccessVerb> verbs = List.of(AccessVerb.DISCOVER, AccessVerb.REGISTER);
+        AccessRule rule = new AccessRule(verbs, ForwardingKvApi.NAMESPACE, AccessRule.ALL);
+        agent.node.applyAsOperator(
+                new SetGrant("anonymous", List.of(rule), null, null, ""),
+                AuthFixtures.grant("app", rule),
+                AuthFixtures.grant("other", AuthFixtures.rule(AccessVerb.DISCOVER, "*")),
+                new SetClosed(true));
+        for (String line : REQUESTS) {
+            assertThat(forwardedToken(line)).as(line).isNull();
+            assertThat(forwardedToken(line, "X-Consul-Token", AuthFixtures.token("other")))
+                    .as(line)
+                    .isNull();
+            assertThat(forwardedToken(line, "X-Consul-Token", AuthFixtures.token("app")))
+                    .as(line)
+                    .isEqualTo("bridge-secret");
+        }
+
+        var waiting = agent.sendAsync("GET kv/a?index=6", "X-Consul-Token", AuthFixtures.token("app"));
+        HttpExchange blocked = next();
+        agent.node.applyAsOperator(
+                new SetGrant("token:app", List.of(AuthFixtures.rule(AccessVerb.DISCOVER, "*")), null, null, ""));
+        blocked.sendResponseHeaders(200, -1);
+        assertThat(waiting.join().statusCode()).isEqualTo(403);
     }
 
     @Test
@@ -164,6 +223,15 @@ class ConsulKvApiTest {
     private void bridge() throws Exception {
         agent = new ConsulApiFixture(Optional.of(
                 "http://:bridge-secret@127.0.0.1:" + consul.getAddress().getPort()));
+    }
+
+    /** Returns the token with which Consul receives a request, or null if there is none. */
+    private String forwardedToken(String line, String... headers) throws Exception {
+        var response = agent.sendAsync(line, headers);
+        HttpExchange request = next();
+        respond(request, 200, "true");
+        assertThat(response.join().statusCode()).isEqualTo(200);
+        return request.getRequestHeaders().getFirst("X-Consul-Token");
     }
 
     private void assertDenied(String token, String... lines) {
