@@ -187,7 +187,8 @@ kv:
 # node.
 federation:
   # The age beyond which a mirror is stale. A stale mirror is still served, but failover prefers other clusters. The
-  # node checks the age every 5 s, or every third of this time if that is shorter.
+  # node checks the age every 5 s, or every third of this time if that is shorter. A mirror is emptied once its remote
+  # has denied access for this time.
   stale-after: 30s  # 1s to 1h
   # Whether the local instances stay first in the failover order (docs/guides/federation.md#failover-order) while this
   # node has no quorum.
@@ -372,8 +373,8 @@ consul:
   namespace: default
   # The URL of a Consul agent to synchronize the catalog with, such as `http://:TOKEN@consul-1:8500`. The value must be
   # the same on every node. Unless `kv.enabled` is set, requests for KV, sessions and events are forwarded to Consul
-  # with the token in this URL. Give that token access only to the keys that callers may use. Read Migration
-  # (docs/guides/migrate.md#from-consul) before you set this key.
+  # (docs/reference/consul-api.md#without-kvenabled). Read Migration (docs/guides/migrate.md#from-consul) before you set
+  # this key.
   bridge: ""
   # The datacenter name in responses and in DNS names.
   datacenter: dc1
