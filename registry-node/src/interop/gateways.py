@@ -23,17 +23,15 @@ SITUATIONS = [
     "rollout", "crash", "silent_host", "mass_crash", "errors", "unanswered", "needs_tls", "last_instance", "outage",
 ]
 CALLS_PER_SECOND = 25  # through each gateway
-# The time in which every gateway must follow a change. A template waits a second for more, and DNS is polled.
+# The time in which every gateway must follow a change. A template waits a second for more.
 FOLLOW_SECONDS = 5
 # Longer than the default TTL of 15 s, so that the gateways also see the instance leave.
 EXPIRY_SECONDS = 20
 # Envoy's longest pause between two attempts to reach the registry.
 RECONNECT_SECONDS = 30
 
-# These keep no DNS response that they cannot refresh.
-FAIL_DURING_OUTAGE = {"nginx, DNS", "Caddy, DNS"}
-# These keep the instances only in memory.
-CANNOT_START_DURING_OUTAGE = FAIL_DURING_OUTAGE | {"HAProxy, DNS", "Envoy"}
+# Envoy keeps the instances only in memory.
+CANNOT_START_DURING_OUTAGE = {"Envoy"}
 
 
 class Situations:
@@ -96,13 +94,13 @@ class Situations:
             expect(f"the paths that arrived through {gateway.name}", paths, {"/", "/close", "/reset"})
 
     def needs_tls(self) -> None:
-        """The https instance accepts plaintext, which reveals who sends it. DNS records have no scheme."""
+        """The https instance accepts plaintext, which reveals who sends it."""
         self.fresh_instances(1)
         with self.traffic() as traffic:
             [secure] = self.instances.add(1, "https")
             time.sleep(FOLLOW_SECONDS)
         callers = count(traffic, lambda call: call.instance == secure)
-        wrong = [gateway.name for gateway, calls in callers.items() if calls and not gateway.name.endswith("DNS")]
+        wrong = [gateway.name for gateway, calls in callers.items() if calls]
         expect("the gateways that send plaintext to an https instance", wrong, [])
 
     def last_instance(self) -> None:
@@ -132,7 +130,7 @@ class Situations:
         with self.traffic() as traffic:
             self.node.kill("n1")
             time.sleep(10)
-        self.add_lost("The registry is down: lost calls in 10 s", 0, traffic, FAIL_DURING_OUTAGE)
+        self.add_lost("The registry is down: lost calls in 10 s", 0, traffic)
         self.each(lambda gateway: gateway.stop())
         self.each(lambda gateway: gateway.start())
         with self.traffic() as traffic:

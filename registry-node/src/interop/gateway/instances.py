@@ -12,13 +12,13 @@ from threading import Thread
 from stage import FAILURES, HERE, Cluster, call, expect, launch, say
 
 SERVICE = "payments"
-PORT = 9000  # gateway-dns-nginx.conf expects this one
+PORT = 9000
 ARRIVALS = Path("arrivals")
 RENEWAL_SECONDS = 2
 
 
 class Node(Cluster):
-    """One node at the address that the example files name. It has default settings, with DNS and xDS enabled."""
+    """One node with default settings, with DNS and xDS enabled."""
 
     HOSTS = {"n1": "127.0.0.1"}
     ADDRESS = "127.0.0.1:7401"

@@ -63,21 +63,18 @@ class EnvoyGateway(Gateway):
 
 
 class ExampleGateway(Gateway):
-    """nginx, HAProxy or Caddy with an example file. For a template, `registryctl template` runs beside it."""
+    """nginx, HAProxy or Caddy with an example template, which `registryctl template` renders beside it."""
 
     def __init__(self, example: Path, port: int) -> None:
         self.port = port
         self.proxy = next(each for each in ("nginx", "HAProxy", "Caddy") if each.lower() in example.name.lower())
         self.program = self.proxy.lower()
-        self.is_template = example.suffix == ".mustache"
-        kind = "template" if self.is_template else "DNS"
+        self.name, self.stem = self.proxy, self.program
         if example.name.startswith("gateway-all-"):
-            kind, self.prefix = "all services", f"/{SERVICE}"
-        self.name = f"{self.proxy}, {kind}"
-        self.stem = f"{self.program}-{kind.lower().replace(' ', '-')}"
+            self.name, self.stem, self.prefix = f"{self.proxy}, all services", f"{self.program}-all", f"/{SERVICE}"
         self.copy = Path(example.name).resolve()
         self.copy.write_text(example.read_text().replace("8080", str(port)))
-        self.file = self.copy.with_suffix("") if self.is_template else self.copy
+        self.file = self.copy.with_suffix("")
         self.processes: list[subprocess.Popen] = []
 
     def commands(self) -> tuple[list[str], str]:
@@ -94,14 +91,13 @@ class ExampleGateway(Gateway):
 
     def start(self) -> None:
         run, reload = self.commands()
-        if self.is_template:
-            rendered = Path(f"{self.stem}.rendered")
-            # The proxy does not run yet when the first file is written.
-            reload = f"if [ -e {rendered} ]; then {reload}; else touch {rendered}; fi"
-            template = [CHECKOUT / "registry-cli/bin/registryctl", "template", f"{self.copy.name}:{self.file.name}"]
-            options = ["--address", Node.ADDRESS, "--reload", reload]
-            self.processes.append(launch(f"{self.stem}-registryctl", *template, *options, env=environment()))
-            soon(lambda: expect(f"{self.file.name} is rendered", rendered.exists(), True))
+        rendered = Path(f"{self.stem}.rendered")
+        # The proxy does not run yet when the first file is written.
+        reload = f"if [ -e {rendered} ]; then {reload}; else touch {rendered}; fi"
+        template = [CHECKOUT / "registry-cli/bin/registryctl", "template", f"{self.copy.name}:{self.file.name}"]
+        options = ["--address", Node.ADDRESS, "--reload", reload]
+        self.processes.append(launch(f"{self.stem}-registryctl", *template, *options, env=environment()))
+        soon(lambda: expect(f"{self.file.name} is rendered", rendered.exists(), True))
         self.processes.append(launch(self.stem, *run, env=environment()))
         soon(self.expect_listening)
 
@@ -140,4 +136,4 @@ def all_gateways() -> list[Gateway]:
     Path("/proc/sys/net/ipv4/tcp_migrate_req").write_text("1")
     files = sorted((CHECKOUT / "cluster-config/proxies").glob("gateway*"))
     examples = [ExampleGateway(file, port) for port, file in enumerate(files, FIRST_PORT)]
-    return [EnvoyGateway(), *sorted(examples, key=lambda each: (not each.is_template, each.prefix, each.program))]
+    return [EnvoyGateway(), *sorted(examples, key=lambda each: (each.prefix, each.program))]
