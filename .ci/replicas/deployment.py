@@ -76,7 +76,7 @@ class Deployment(Cluster):
         return [self.checkout / "registry-cli/bin/registryctl"]
 
     def _start_balancer(self, name: str) -> None:
-        variables = {"NODE_CA": str(CA), "CERTIFICATE": str(CERTIFICATE)}
+        variables = {"BIND_HOST": "0.0.0.0", "NODE_CA": str(CA), "CERTIFICATE": str(CERTIFICATE)}
         variables |= {"PROXY_PROTOCOL": "1"} if self._proxy_protocol else {}
         for node in self.serving:
             variables |= {f"{node}_{port}".upper(): self.address(node, port) for port in ("http", "grpc")}

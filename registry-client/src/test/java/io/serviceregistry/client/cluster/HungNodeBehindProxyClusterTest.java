@@ -95,15 +95,14 @@ class HungNodeBehindProxyClusterTest {
                     server n2 127.0.0.1:7402 port 7502
                     server n3 127.0.0.1:7403 port 7503
                 """.formatted(ports.get(2));
-        text = text.replace("bind :7400", "bind 127.0.0.1:" + ports.get(0))
-                .replace("bind :7500", "bind 127.0.0.1:" + ports.get(3));
+        text = text.replace("}:7400", "}:" + ports.get(0)).replace("}:7500", "}:" + ports.get(3));
         return start("haproxy", withNodes(text, nodes), "-db", "-f");
     }
 
     private ServerProcess startNginx(NodeProcesses nodes) throws IOException {
         String text = example("nginx.conf")
-                .replace("listen 7400", "listen 127.0.0.1:" + ports.get(1))
-                .replace("listen 7500", "listen 127.0.0.1:" + ports.get(4));
+                .replace("listen 127.0.0.1:7400", "listen 127.0.0.1:" + ports.get(1))
+                .replace("listen 127.0.0.1:7500", "listen 127.0.0.1:" + ports.get(4));
         String temporary = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
                 .map(kind -> kind + "_temp_path " + directory.resolve(kind) + ";\n")
                 .collect(Collectors.joining());

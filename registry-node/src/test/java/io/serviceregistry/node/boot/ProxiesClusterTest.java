@@ -21,6 +21,8 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -38,11 +40,16 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the example proxy configurations with real nginx and HAProxy. Only one of the three configured nodes is running. */
 class ProxiesClusterTest {
     private static final Path EXAMPLES = Path.of("../cluster-config/proxies");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** An address of this machine that reaches a listener on all interfaces, but none on 127.0.0.1. */
+    private static final String OTHER_ADDRESS = "127.0.0.2";
 
     @TempDir
     private static Path directory;
@@ -60,7 +67,7 @@ class ProxiesClusterTest {
     @Test
     void nginxForwardsRequestsAndStreams() throws Exception {
         requireInstalled("nginx", "-v");
-        Path server = example("nginx.conf", "listen ", "listen 127.0.0.1:");
+        Path server = example("nginx.conf");
         // Wraps the example as Debian's nginx.conf would. Runs as root, because other users cannot read the test's
         // directory.
         String temporary = List.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi").stream()
@@ -76,8 +83,31 @@ class ProxiesClusterTest {
     @Test
     void haproxyForwardsRequestsAndStreams() throws Exception {
         requireInstalled("haproxy", "-v");
-        Path whole = example("haproxy.cfg", "bind :", "bind 127.0.0.1:");
+        Path whole = example("haproxy.cfg");
         assertForwards(new ProcessBuilder("haproxy", "-db", "-f", whole.toString()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "haproxy-replicas.cfg, , 127.0.0.1, 127.0.0.2",
+        "haproxy-replicas.cfg, 127.0.0.2, 127.0.0.2, 127.0.0.1",
+        "haproxy.cfg, 127.0.0.2, 127.0.0.2, 127.0.0.1"
+    })
+    void haproxyListensOnOneAddress(String file, String bindHost, String open, String closed) throws Exception {
+        requireInstalled("haproxy", "-v");
+        ProcessBuilder program =
+                new ProcessBuilder("haproxy", "-db", "-f", example(file).toString());
+        if (bindHost != null) {
+            program.environment().put("BIND_HOST", bindHost);
+        }
+        Process proxy = program.inheritIO().start();
+        try {
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(ports).allMatch(port -> accepts(open, port)));
+            assertThat(ports).noneMatch(port -> accepts(closed, port));
+        } finally {
+            proxy.destroy();
+            assertThat(proxy.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        }
     }
 
     @Test
@@ -101,6 +131,7 @@ class ProxiesClusterTest {
             await().atMost(TIMEOUT)
                     .ignoreExceptionsMatching(IOException.class::isInstance)
                     .untilAsserted(() -> assertThat(get("/readyz").statusCode()).isEqualTo(200));
+            assertThat(ports).noneMatch(port -> accepts(OTHER_ADDRESS, port));
             assertForwardsEscapedAndLongUrls();
             assertEventsAreNotBuffered();
             assertForwardsGrpcStreams(channel);
@@ -108,6 +139,15 @@ class ProxiesClusterTest {
             channel.shutdownNow();
             proxy.destroy();
             assertThat(proxy.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
+    private static boolean accepts(String host, int port) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(host, port), 2_000);
+            return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 
@@ -190,17 +230,16 @@ class ProxiesClusterTest {
     }
 
     /** Writes a copy of an example with this test's ports. The first backend is the running node; the others are unused ports. */
-    private Path example(String name, String listen, String listenHere) throws IOException {
+    private Path example(String name) throws IOException {
         AddMemberRequest node = nodes.addMemberRequest("n1");
         String text = Files.readString(EXAMPLES.resolve(name))
-                .replace(listen, listenHere)
                 .replace("7500", ports.get(0).toString())
                 .replace("7400", ports.get(1).toString())
                 .replace("127.0.0.1:7501", node.getHttpAddress())
                 .replace("port 7501", "port " + node.getHttpAddress().replaceAll(".*:", ""))
                 .replace("127.0.0.1:7401", node.getGrpcAddress());
-        for (String absent : List.of("7502", "7503", "7402", "7403")) {
-            text = text.replace(absent, FreePorts.find(1).get(0).toString());
+        for (String absent : List.of("7502", "7503", "7402", "7403", "7506", "7507", "7406", "7407")) {
+            text = text.replaceAll(":" + absent + "\\b", ":" + FreePorts.find(1).get(0));
         }
         return Files.writeString(directory.resolve(name), text);
     }
