@@ -1,6 +1,7 @@
 package io.serviceregistry.node.api.validation;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.config.value.ConfigException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;
@@ -35,7 +36,7 @@ public record ParsedEndpoint(String scheme, String host, int port) {
 
     public static String check(String field, String uri) {
         if (!isValid(uri)) {
-            throw new FieldValidationException(field, uri, RULE);
+            throw new FieldValidationException(field, ConfigException.redacted(uri), RULE);
         }
         return uri;
     }

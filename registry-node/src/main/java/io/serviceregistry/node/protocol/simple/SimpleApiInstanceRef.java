@@ -2,16 +2,19 @@ package io.serviceregistry.node.protocol.simple;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
+import io.serviceregistry.node.api.validation.UrlCredentials;
+import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import java.util.regex.Pattern;
 
 /**
  * The instance that a request body of the simple HTTP API identifies.
  *
- * <p>The instance id is the address as given, or {@code host:port}, so the same service and address always mean the same instance.
+ * <p>The instance id is the address as given, or {@code host:port}, so the same service and address always mean the same instance. It has
+ * no credentials, because ids appear in the history and in logs.
  *
- * @param address the address as it appears in responses
- * @param uri the address as a URI
+ * @param address the address as it appears in the responses to writes, without credentials
+ * @param uri the whole address as a URI
  */
 record SimpleApiInstanceRef(SimpleApiBodyFormat format, InstanceKey key, String address, String uri) {
     /** The scheme that is stored for an address that was given without one. */
@@ -34,9 +37,10 @@ record SimpleApiInstanceRef(SimpleApiBodyFormat format, InstanceKey key, String 
         String address = body.text(format.addressField());
         String uri = address.contains("://") ? address : DEFAULT_SCHEME + address;
         if (address.length() > MAX_ADDRESS || !ParsedEndpoint.isValid(uri)) {
-            throw new FieldValidationException(format.addressField(), address, ADDRESS_RULE);
+            throw new FieldValidationException(format.addressField(), ConfigException.redacted(address), ADDRESS_RULE);
         }
-        return new SimpleApiInstanceRef(format, InstanceKey.of("", service, address), address, uri);
+        String id = UrlCredentials.remove(address);
+        return new SimpleApiInstanceRef(format, InstanceKey.of("", service, id), id, uri);
     }
 
     private static SimpleApiInstanceRef byHost(String service, LenientJsonObject body) {
@@ -47,7 +51,7 @@ record SimpleApiInstanceRef(SimpleApiBodyFormat format, InstanceKey key, String 
         boolean isIpv6 = bare.contains(":") && IPV6.matcher(bare).matches();
         String uri = "http://" + (isIpv6 ? '[' + bare + ']' : bare) + ':' + port;
         if (!(isIpv6 || HOST_NAME.matcher(host).matches()) || !ParsedEndpoint.isValid(uri)) {
-            throw new FieldValidationException("host", host, HOST_RULE);
+            throw new FieldValidationException("host", ConfigException.redacted(host), HOST_RULE);
         }
         return new SimpleApiInstanceRef(
                 SimpleApiBodyFormat.NAME_HOST_PORT, InstanceKey.of("", service, bare + ':' + port), uri, uri);
