@@ -9,6 +9,7 @@ import io.netty.util.NetUtil;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
+import io.serviceregistry.node.protocol.consul.model.CatalogCheckSecrets;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulWeights;
@@ -166,11 +167,7 @@ public record ConsulJsonBuilder(String datacenter, boolean peer) {
                 .put("Type", label.type());
         (nodeCheck ? List.<String>of() : listing.document().service().tags())
                 .forEach(json.putArray("ServiceTags")::add);
-        json.set(
-                "Definition",
-                label.definition().isEmpty()
-                        ? object()
-                        : ConsulResponses.tree(label.definition().getBytes(UTF_8)));
+        json.set("Definition", CatalogCheckSecrets.hide(label.definition()));
         StoredConsulNode stored = listing.storedNode();
         return withIndexes(json, nodeCheck && stored != null ? stored.record() : listing);
     }

@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -113,6 +114,21 @@ class ConsulNodesTest {
         assertThat(status("db")).isEqualTo(EffectiveStatus.UP);
         agent.put("catalog/deregister {'Node':'h1','ServiceID':'db'}");
         assertThat(agent.findValues("Node", "catalog/nodes")).contains("h1");
+    }
+
+    @Test
+    void theSecretsOfACatalogCheckAreNeitherStoredNorShownFromOlderData() throws Exception {
+        agent.put(register(
+                "10.0.0.1",
+                "'Service':'db'},'Check':{'CheckID':'c','ServiceID':'db','Definition':{'Header':{'Key':['s3cret']}}"));
+        InstanceSpec stored = agent.spec("db");
+        assertThat(stored.origin().document()).contains("(hidden)").doesNotContain("s3cret");
+
+        String older = stored.origin().document().replace("(hidden)", "s3cret");
+        agent.add(stored.toBuilder().origin(new ProtocolSpecificData(ConsulOriginFields.PROTOCOL, older)));
+
+        assertThat(agent.spec("db").origin().document()).contains("s3cret");
+        assertThat(agent.send("GET health/checks/db")).contains("'Key':['(hidden)']");
     }
 
     @Test

@@ -86,9 +86,12 @@ public record ConsulCheckDefinition(
         if (id.isEmpty()) {
             throw ConsulApiException.invalid("Invalid check: set CheckID or Name");
         }
+        String given = check.json("Definition");
+        String definition =
+                given.isEmpty() ? "" : CatalogCheckSecrets.hide(given).toString();
         return passive(
                 new ConsulInstanceData.CheckLabel(
-                        id, check.text("Name"), check.text("Notes"), "", true, 0, 0, check.json("Definition")),
+                        id, check.text("Name"), check.text("Notes"), "", true, 0, 0, definition),
                 status(check.text("Status", "critical")),
                 check.output());
     }
