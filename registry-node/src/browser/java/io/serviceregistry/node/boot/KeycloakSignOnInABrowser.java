@@ -42,12 +42,13 @@ class KeycloakSignOnInABrowser {
     private static final String INTRUDER = "system:serviceaccount:default:intruder";
 
     /** A refresh token is valid only once, so two commands that renewed the same login would end it. */
-    private static final String REALM =
-            """
+    private static final String REALM = """
             {"realm": "company", "enabled": true, "revokeRefreshToken": true,
-             "groups": [{"name": "platform"}, {"name": "%1$s"}, {"name": "jwt@k8s:%1$s"}],
+             "groups": [{"name": "platform"}, {"name": "shop", "subGroups": [{"name": "platform"}]},
+                        {"name": "%1$s"}, {"name": "jwt@k8s:%1$s"}],
              "users": [%2$s, %3$s, %4$s]}
-            """.formatted(CART, user("ana", "platform"), user("mallory", CART, "jwt@k8s:" + CART), user("nina"));
+            """.formatted(
+            CART, user("ana", "platform"), user("mallory", "/shop/platform", CART, "jwt@k8s:" + CART), user("nina"));
 
     @TempDir
     private static Path home;
@@ -193,8 +194,8 @@ class KeycloakSignOnInABrowser {
     }
 
     @Test
-    void aTokenWithTheNamesOfTheOtherIssuerIsDenied() throws Exception {
-        assertThat(logIn("mallory", 0)).contains("jwt:" + CART, "no grant");
+    void aTokenWithTheNamesOfAnotherGroupOrIssuerIsDenied() throws Exception {
+        assertThat(logIn("mallory", 0)).contains("jwt:/shop/platform", "jwt:/" + CART, "no grant");
         assertThat(shell.start(atCluster + "registryctl register cart --id m1").awaitExit(7))
                 .contains("lacks REGISTER");
 
@@ -215,7 +216,7 @@ class KeycloakSignOnInABrowser {
             commands.add(shell.start(atCluster + "registryctl whoami --timeout 1m"));
         }
         for (Script command : commands) {
-            assertThat(command.awaitExit(0)).contains("jwt:platform").doesNotContain("renew");
+            assertThat(command.awaitExit(0)).contains("jwt:/platform").doesNotContain("renew");
         }
         assertThat(expire(file)).isNotEqualTo(first);
 
