@@ -167,12 +167,17 @@ class OperatorTasksInABrowser {
     }
 
     @Test
-    void makesChangesOnlyAtAConfiguredName() {
+    void worksOnlyAtAConfiguredName() {
         Page rebound = chromium.open("http://rebound.test/ui/#/services/default/mail");
-        rebound.getByLabel("Drain m1", exactly()).click();
-        UiLocators.submit(rebound);
-        assertThat(rebound.getByRole(AriaRole.ALERT)).containsText(Pattern.compile("rebound.test.*ui.origins"));
-        assertThat(row(rebound, "m1")).containsText("UP");
+        assertThat(rebound.locator("body")).containsText(Pattern.compile("rebound.test.*ui.origins"));
+        Object statuses = rebound.evaluate("""
+                Promise.all([
+                  {},
+                  {headers: {'Accept-Language': ''}},
+                  {headers: {'Accept-Language': '*', 'Sec-Fetch-Mode': 'cors', 'Accept-Encoding': 'gzip,br'}},
+                  {method: 'POST'},
+                ].map(async (init) => (await fetch('/services', {...init, referrerPolicy: 'no-referrer'})).status))""");
+        assertThat(statuses).isEqualTo(List.of(403, 403, 403, 403));
         assertThat(chromium.errors()).allMatch(error -> error.contains("403"));
 
         Page page = chromium.open(LOAD_BALANCER + "/ui/#/services/default/mail");

@@ -20,6 +20,7 @@ import io.serviceregistry.node.peer.MembershipGrpcService;
 import io.serviceregistry.node.peer.OriginSource;
 import io.serviceregistry.node.peer.PeerServer;
 import io.serviceregistry.node.protocol.grpc.NotReadyGrpcServer;
+import io.serviceregistry.node.protocol.http.CrossOriginPolicy;
 import io.serviceregistry.node.protocol.http.NodeHealthRoutes;
 import io.serviceregistry.node.protocol.http.NotReadyRoutes;
 import io.serviceregistry.node.time.Clock;
@@ -164,7 +165,11 @@ final class WaitingNode {
             ResponseMemoryPool responses = ComponentSettingsMapper.responseBudget(Runnable::run, clock);
             clientServers.add(protocol.waiting().apply(port, responses));
         }
-        clientServers.addAll(http.build(List.of(new NotReadyRoutes(this::notReady)), CallMetricsRecorder.NONE));
+        clientServers.addAll(http.build(
+                List.of(
+                        new CrossOriginPolicy(config.cluster(), tls.mode(), config.ui()),
+                        new NotReadyRoutes(this::notReady)),
+                CallMetricsRecorder.NONE));
         return clientServers;
     }
 

@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * The settings of the web UI.
  *
- * @param origins the additional origins whose pages may send writes, such as that of a load balancer, formatted like an {@code Origin}
+ * @param origins the additional origins whose pages may use the node, such as that of a load balancer, formatted like an {@code Origin}
  *     header: in lower case and without a default port
  */
 public record WebUiConfig(List<String> origins, Optional<OidcConfig> oidc) {
@@ -45,7 +45,7 @@ public record WebUiConfig(List<String> origins, Optional<OidcConfig> oidc) {
     public static WebUiConfig read(TypedConfigReader values) {
         SettingsSection section = values.section("ui", "Web UI", "");
         List<String> origins = section.list(ORIGINS, "", """
-                Origins of [load balancers](../guides/web-ui.md#use-the-ui-behind-a-load-balancer) at which the web UI may make changes,
+                Origins of [load balancers](../guides/web-ui.md#use-the-ui-behind-a-load-balancer) at which people open the web UI,
                 such as `[https://registry.example.com]`. IP addresses, `localhost` and the host names of members need no entry. Any page at
                 a listed origin can send changes.""");
         return new WebUiConfig(origins, OidcConfig.read(section, values));

@@ -6,7 +6,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
-import java.util.List;
+import io.serviceregistry.node.protocol.http.BrowserRequests;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -17,9 +17,6 @@ import java.util.function.Function;
  * @param path the path below {@code /v1/}. It ends with a slash if a name follows, which may itself contain slashes
  */
 record ConsulOperation(Methods methods, String path, Function<ConsulRequest, CompletableFuture<HttpResponse>> handler) {
-    private static final List<String> BROWSER_HEADERS =
-            List.of("origin", "referer", "sec-fetch-site", "accept-language");
-
     /** The HTTP methods that an endpoint accepts. */
     enum Methods {
         GET,
@@ -76,7 +73,7 @@ record ConsulOperation(Methods methods, String path, Function<ConsulRequest, Com
                 || (methods == Methods.PUT_OR_PYTHONS_GET
                         && request.method() == HttpMethod.GET
                         && isFromPython(request)
-                        && BROWSER_HEADERS.stream().noneMatch(request::contains));
+                        && !BrowserRequests.mayBeFromBrowser(request));
     }
 
     static boolean isFromPython(RequestHeaders request) {

@@ -15,8 +15,8 @@ import io.serviceregistry.node.config.section.WebUiConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.config.value.NodeTlsMode;
+import io.serviceregistry.node.config.value.TrustedProxies;
 import io.serviceregistry.node.protocol.common.ApiErrors;
-import java.net.URI;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces CORS and CSRF protection for all paths of the HTTP server. The members of {@code cluster} are read again for each request.
+ * Protects all paths of the HTTP server from the web pages of other sites. The members of {@code cluster} are read again for each request.
  *
  * <p>Browsers send an {@code Origin} header with every write and with cross-origin reads. Other clients do not, and are unaffected.
  *
@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  *       {@code Host} header, which a proxy may rewrite. Writes from other origins are rejected without being parsed.
  *   <li><b>Reads</b> of {@code /v1/} are allowed for the origins of all members, so that the web UI keeps working if its node fails. The
  *       browser withholds the response from any other origin.
+ *   <li><b>DNS rebinding</b> makes this node part of a page's own origin, so that its reads have no {@code Origin}. A browser may therefore
+ *       use plaintext only with a safe host, or with the host of an entry in {@code ui.origins}. With TLS, the browser has verified the
+ *       name against a certificate. Credentials make no exception, because a page can invent some, and an open cluster may ignore them.
  * </ul>
  *
  * <p>A read with a token needs a preflight request. No other preflight succeeds, and browser cookies and certificates are never allowed.
@@ -65,13 +68,27 @@ public record CrossOriginPolicy(ClusterTopology cluster, NodeTlsMode mode, WebUi
                 }
             }
         }
-        if (origin == null
-                || SAFE_METHODS.contains(request.method())
-                || allowsWrite(origin, request.headers().authority())) {
-            return path.serve(ctx, request);
+        String authority = request.headers().authority();
+        if (origin != null && !SAFE_METHODS.contains(request.method())) {
+            return allowsWrite(origin, authority)
+                    ? path.serve(ctx, request)
+                    : rejection("origin: " + MessageEscaper.quote(origin) + " may not make changes");
         }
-        String detail = "origin: " + MessageEscaper.quote(origin)
-                + " may not make changes (expected: a page of this node at an IP address, localhost or"
+        if (authority != null && mayBeRebound(ctx, request) && !allowsPlaintextPage(authority)) {
+            return rejection("host: " + MessageEscaper.quote(authority) + " may not be used by a browser without TLS");
+        }
+        return path.serve(ctx, request);
+    }
+
+    /** The TLS connection of a proxy does not count, because the proxy may have accepted plaintext. */
+    private static boolean mayBeRebound(ServiceRequestContext ctx, HttpRequest request) {
+        return BrowserRequests.mayBeFromPlaintextPage(request.headers())
+                && (HttpCallerResolver.session(ctx) == null || request.headers().contains(TrustedProxies.HEADER));
+    }
+
+    private static HttpResponse rejection(String problem) {
+        String detail = problem
+                + " (expected: a page of this node at an IP address, localhost or"
                 + " the host name of a member). If this is the address of your load balancer, add it to "
                 + WebUiConfig.ORIGINS + " on every node";
         Map<String, String> outcome = Map.of(ApiErrors.OUTCOME, ApiErrors.NOT_APPLIED);
@@ -102,16 +119,23 @@ public record CrossOriginPolicy(ClusterTopology cluster, NodeTlsMode mode, WebUi
         }
         String own = lower(authority);
         String given = lower(origin);
-        return (given.equals("http://" + own) || given.equals("https://" + own)) && isTrustedHost(given);
+        return (given.equals("http://" + own) || given.equals("https://" + own)) && isTrustedHost(hostOf(own));
     }
 
-    private boolean isTrustedHost(String origin) {
-        try {
-            String host = URI.create(origin).getHost();
-            return host != null && (isIpAddress(host) || host.equals("localhost") || isMemberHost(host));
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
+    /** Returns true if a browser may read from this authority ({@code host:port}) without TLS. */
+    boolean allowsPlaintextPage(String authority) {
+        String host = hostOf(lower(authority));
+        return isTrustedHost(host)
+                || ui.origins().stream().map(CrossOriginPolicy::hostOf).anyMatch(host::equals);
+    }
+
+    private boolean isTrustedHost(String host) {
+        return isIpAddress(host) || host.equals("localhost") || isMemberHost(host);
+    }
+
+    /** Returns the host of an origin or an authority. {@code URI} finds none in a name with an underscore. */
+    private static String hostOf(String address) {
+        return address.replaceFirst("^https?://", "").replaceFirst(":[0-9]*$", "");
     }
 
     private boolean isMember(String origin) {

@@ -84,7 +84,7 @@ public final class HttpCallerResolver {
     }
 
     /** Returns the TLS session from the channel, or null for plaintext. Behind {@link HttpTlsHandler}, Armeria sees only plaintext. */
-    private static @Nullable SSLSession session(ServiceRequestContext request) {
+    static @Nullable SSLSession session(ServiceRequestContext request) {
         var channel = request.log().partial().channel();
         SslHandler tls = channel == null ? null : channel.pipeline().get(SslHandler.class);
         return tls == null ? null : tls.engine().getSession();

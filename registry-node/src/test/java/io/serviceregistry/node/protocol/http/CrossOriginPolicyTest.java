@@ -134,6 +134,27 @@ class CrossOriginPolicyTest {
 
     @ParameterizedTest
     @CsvSource({
+        "10.9.8.7:7501, true",
+        "[fd00::9]:7501, true",
+        "[::1], true",
+        "LOCALHOST:8080, true",
+        "registry-2.example.com:7501, true",
+        "lb.example.com, true",
+        "lb.example.com:8080, true",
+        "rebound.example:7501, false",
+        "under_score.example:7501, false",
+        "127.0.0.1.example:7501, false",
+        "localhost.example, false",
+        "a.lb.example.com, false",
+        "lb.example.com.evil.example, false",
+        "'', false",
+    })
+    void allowsAPageWithoutTlsOnlyAtAKnownHost(String authority, boolean allowed) {
+        assertThat(POLICY.allowsPlaintextPage(authority)).isEqualTo(allowed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "http://127.0.0.1:7501, true",
         "http://registry-2.example.com:7501, true",
         "http://[fd00::3]:7501, true",
