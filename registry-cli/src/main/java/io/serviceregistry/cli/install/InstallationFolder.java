@@ -85,6 +85,10 @@ public record InstallationFolder(CertsFolder certs) {
      */
     public List<NodeCertificate> prepare(List<NodeSubjectAltNames> nodes, Instant now) {
         List<NodeSubjectAltNames> prepared = members();
+        require(
+                !prepared.isEmpty() || !certs.hasCa() || certs.nodeIds().isEmpty(),
+                certs.root() + " has the certificates of nodes that 'cluster init' has not prepared: use 'certs add' or"
+                        + " 'certs renew' for them, or another directory for a new cluster");
         InstallationSettings settings = new InstallationSettings(
                 Stream.concat(prepared.stream(), nodes.stream()).toList());
         validate(settings.members());
@@ -93,10 +97,7 @@ public record InstallationFolder(CertsFolder certs) {
             byte[] operators = prepared.isEmpty()
                     ? stageOperator(files)
                     : Files.readAllBytes(fileOf(prepared.get(0).nodeId(), OPERATORS));
-            files.addPublic(
-                    operatorSettings(),
-                    settings.operatorEnvironment(certs.rootsOf(OPERATOR), token())
-                            .getBytes(UTF_8));
+            files.addPublic(operatorSettings(), settings.operatorEnvironment().getBytes(UTF_8));
             for (NodeSubjectAltNames node : nodes) {
                 files.addSecret(fileOf(node.nodeId(), OPERATORS), operators);
                 files.addPublic(

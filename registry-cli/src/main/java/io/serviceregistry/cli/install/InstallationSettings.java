@@ -4,7 +4,6 @@ import io.serviceregistry.cli.certs.NodeSubjectAltNames;
 import io.serviceregistry.internal.CidrBlock;
 import io.serviceregistry.internal.ShellQuoting;
 import io.serviceregistry.internal.port.DefaultPorts;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -63,19 +62,17 @@ record InstallationSettings(List<NodeSubjectAltNames> members) {
                 """.formatted(String.join(",", addresses(DefaultPorts.GRPC)), urls());
     }
 
-    /** Returns the variables for the operator's clients, as a shell script. */
-    String operatorEnvironment(Path ca, Path token) {
+    /** Returns the variables for the operator's clients, as a shell script that also works after its directory was moved. */
+    String operatorEnvironment() {
         return """
-                # Source this file to use registryctl and the client libraries with all permissions.
+                # Source this file in bash or zsh to use registryctl and the client libraries with all permissions.
                 export REGISTRY_ADDRESSES=%s
                 export REGISTRY_URLS=%s
-                export REGISTRY_CA=%s
-                export REGISTRY_TOKEN_FILE=%s
+                REGISTRY_CA=$(cd -- "$(dirname -- "${BASH_SOURCE:-$0}")" >/dev/null && pwd)/ca.pem
+                export REGISTRY_CA REGISTRY_TOKEN_FILE="${REGISTRY_CA%%/*}/admin.token"
                 """.formatted(
                         ShellQuoting.quoteIfNeeded(String.join(",", addresses(DefaultPorts.GRPC))),
-                        ShellQuoting.quoteIfNeeded(urls()),
-                        ShellQuoting.quoteIfNeeded(ca.toAbsolutePath().normalize()),
-                        ShellQuoting.quoteIfNeeded(token.toAbsolutePath().normalize()));
+                        ShellQuoting.quoteIfNeeded(urls()));
     }
 
     private String urls() {

@@ -21,9 +21,7 @@ final class NodeConfigFile {
         Path operators = new LocalOperatorToken(folder.certs()).operators();
         String auth = plan.secure() ? "auth:\n  mode: closed\n  operators: " + quoted(operators.toString()) + '\n' : "";
         String checks = "checks:\n  allow: loopback\n"; // a local cluster's services run on loopback too
-        // The cluster is disposable and on loopback, so it may have TLS without access control.
-        String disposable =
-                "membership:\n  allow-bootstrap: true\n" + (plan.tls() && !plan.secure() ? "insecure: true\n" : "");
+        String disposable = "membership:\n  allow-bootstrap: true\n" + insecure(plan, System.getenv());
         Files.writeString(
                 folder.config(),
                 yaml(plan, node, folder.data()) + disposable + tls + auth + checks + apis(plan, node, System.getenv()));
@@ -43,6 +41,13 @@ final class NodeConfigFile {
         return Stream.of(OptionalNodeApi.values())
                 .map(api -> api.key() + ": {enabled: true, port: " + api.port(node) + "}\n")
                 .collect(Collectors.joining("", "", "kv: {enabled: true}\nxds: {enabled: true}\n"));
+    }
+
+    /** Permits TLS without access control, unless the environment, which the nodes inherit, may take them beyond loopback. */
+    private static String insecure(LocalClusterSpec plan, Map<String, String> environment) {
+        boolean onLoopback =
+                environment.getOrDefault("REGISTRY_NODE_BIND_HOST", "").isBlank();
+        return plan.tls() && !plan.secure() && onLoopback ? "insecure: true\n" : "";
     }
 
     /** Returns a node's base configuration as YAML: the member list shared by all nodes, then the node's own settings. */

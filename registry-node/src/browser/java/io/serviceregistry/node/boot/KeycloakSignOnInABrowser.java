@@ -142,8 +142,8 @@ class KeycloakSignOnInABrowser {
                 home.resolve("node.yaml").toFile(),
                 yaml.readerForUpdating(config).readValue(printed("realms/company")));
         shell.start("exec registry-node --config node.yaml");
-        shell.run(asOperator + "registryctl services --timeout 2m\n" + printed("grant set")
-                + """
+        shell.run(
+                asOperator + "registryctl cluster bootstrap\n" + printed("grant set") + """
                 registryctl grant set jwt@k8s:%s --allow register:cart
                 registryctl grant set jwt:%s --allow 'operate:*/*'
                 registryctl register cart --id other-zone --zone eu-1a --ttl 1h

@@ -163,7 +163,7 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks, 
                     ExitCode.REMOVED,
                     "node.data-dir: " + config.node().dataDir() + " belongs to a node that was removed from the cluster"
                             + " (to add it again, empty the directory, start the node, and run registryctl members add "
-                            + config.node().id() + ')');
+                            + config.node().id() + "=HOST)");
         }
         return membership;
     }

@@ -53,6 +53,7 @@ final class ReplicaConfigReloader {
             if (config.node().replica().isEmpty()) {
                 return ignore("node.role has changed, which requires a restart of the process");
             }
+            SecurityCheck.require(config);
             var unused = new NodeTls(config, new SystemClock());
             lastProblem = "";
             return Optional.of(config);

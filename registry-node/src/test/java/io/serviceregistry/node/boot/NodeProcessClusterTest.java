@@ -8,6 +8,7 @@ import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.testkit.NodeTlsFiles;
 import io.serviceregistry.node.testkit.TestCertificateAuthority;
+import io.serviceregistry.testkit.DisposableCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -46,6 +47,7 @@ class NodeProcessClusterTest {
                                 .section(NodeTlsMode.ACCEPT));
         command = new NodeProcessRunner(directory);
         ProcessBuilder script = new ProcessBuilder("bin/registry-node", "--config", config.toString());
+        script.environment().putAll(DisposableCluster.environment(""));
         script.environment().put("JAVA_HOME", System.getProperty("java.home"));
         script.environment().put("JDK_JAVA_OPTIONS", "-Xmx256m -XX:TieredStopAtLevel=1");
         node = script.redirectErrorStream(true)

@@ -52,7 +52,9 @@ class ReplicaConfigReloaderTest {
                 "",
                 RESTORED.substring(0, 40),
                 RESTORED.replaceFirst("id: r1.*", "id: n1}"),
-                RESTORED + "tls: {mode: required, cert: missing.pem, key: missing.key, ca: missing-ca.pem}");
+                RESTORED + "auth: {operators: operators}",
+                RESTORED
+                        + "insecure: true\ntls: {mode: required, cert: missing.pem, key: missing.key, ca: missing-ca.pem}");
     }
 
     private Optional<String> poll(String currentId) {

@@ -44,7 +44,10 @@ public final class ClusterBootstrapCommand extends CliCommand {
         }
         PollingDeadline deadline = PollingDeadline.of(session.clock(), wait, ClusterStatusPrinter.INTERVAL);
         boolean created = bootstrap(deadline);
-        session.noticeUnlessJson(created ? "Created the cluster." : "The cluster already exists. Nothing was changed.");
+        session.noticeUnlessJson(
+                created
+                        ? "Created the cluster."
+                        : "The cluster already exists, so nothing was changed. Waiting for it to be healthy.");
         exitWith(new ClusterStatusPrinter(session, json -> json.put("created", created))
                 .awaitAndPrint(deadline)
                 .number());

@@ -8,6 +8,7 @@ import io.serviceregistry.cli.output.json.CertsJson;
 import io.serviceregistry.cli.output.text.CertificateFormatter;
 import io.serviceregistry.internal.ShellQuoting;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -48,17 +49,21 @@ public final class ClusterInitCommand extends CliCommand {
     private List<String> nextSteps(InstallationFolder folder, NodeCertificate first, boolean isNew) {
         Path root = folder.certs().root();
         String id = first.names().nodeId();
-        String join = isNew
-                ? "cluster bootstrap " + ShellQuoting.quoteIfNeeded(root)
-                : "members add " + id + '=' + first.names().hosts().get(0);
-        return List.of(
+        String source = "  . " + ShellQuoting.quoteIfNeeded(folder.operatorSettings());
+        List<String> lines = new ArrayList<>(List.of(
                 "",
                 "Copy each node's directory, such as " + root.resolve(id) + ", to its machine, and run there as root:",
-                "  /opt/service-registry/bin/install-node " + id,
-                isNew ? "Then create the cluster:" : "Then add each node to the cluster:",
-                "  " + session.suggest(join),
-                "To use the cluster as its operator, run:",
-                "  . " + ShellQuoting.quoteIfNeeded(folder.operatorSettings()),
-                "Keep " + root + " secret, and back it up.");
+                "  /opt/service-registry/bin/install-node " + id));
+        if (isNew) {
+            String bootstrap = session.suggest("cluster bootstrap " + ShellQuoting.quoteIfNeeded(root));
+            lines.addAll(
+                    List.of("Then create the cluster, and load the operator's settings:", "  " + bootstrap, source));
+        } else {
+            String add = session.suggest(
+                    "members add " + id + '=' + first.names().hosts().get(0));
+            lines.addAll(List.of("Then add each node to the cluster:", source, "  " + add));
+        }
+        lines.add("Keep " + root + " secret, and back it up.");
+        return lines;
     }
 }

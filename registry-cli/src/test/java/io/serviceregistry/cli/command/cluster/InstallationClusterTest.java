@@ -57,7 +57,8 @@ class InstallationClusterTest {
 
     @Test
     void aClusterIsCreatedOnlyDuringAnOperatorsRequestAndOnlyOnce() throws IOException {
-        run(0, "cluster init ~/prod n1=@1 n2=@2 n3=@3");
+        run(0, "cluster init ~/first n1=@1 n2=@2 n3=@3");
+        Files.move(folder.resolve("first"), folder.resolve("prod"));
         run(0, "token new stranger --out ~/stranger.token --operators ~/unused");
         start("n1", "data");
         start("n2", "data");
@@ -128,6 +129,8 @@ class InstallationClusterTest {
         assertThat(run(2, "cluster init ~/prod a=a b=b c=c d=d e=e f=f")).contains("at most 5");
         assertThat(folder).isEmptyDirectory();
 
+        run(0, "certs init ~/certs --cluster old n1=a");
+        assertThat(run(2, "cluster init ~/certs n1=a")).contains("'certs renew'");
         run(0, "cluster init ~/prod n1=a");
         String token = Files.readString(folder.resolve("prod/operator/admin.token"));
         assertThat(run(2, "cluster init ~/prod n1=a")).contains("already has it");
@@ -173,7 +176,7 @@ class InstallationClusterTest {
     }
 
     private Map<String, String> operatorEnvironment() throws IOException {
-        Process shell = new ProcessBuilder("sh", "-c", ". prod/operator/registry.env && env")
+        Process shell = new ProcessBuilder("bash", "-c", ". prod/operator/registry.env && env")
                 .directory(folder.toFile())
                 .start();
         return shell.inputReader()
