@@ -39,7 +39,7 @@ final class ReleasedApplication {
     private int count;
     private Duration longest = Duration.ZERO;
 
-    private ReleasedApplication(RegistryClient client) {
+    ReleasedApplication(RegistryClient client) {
         this.client = client;
         this.watch = client.watch(WatchQuery.of("kept", "passing"));
     }
@@ -53,7 +53,7 @@ final class ReleasedApplication {
         }
     }
 
-    private void run(Path end) throws Exception {
+    void run(Path end) throws Exception {
         List<Registration> registrations = IntStream.range(0, KEPT)
                 .mapToObj(i -> InstanceSpec.of("kept", "k" + i, "http://10.0.0.1:" + (8000 + i)))
                 .map(spec -> client.keepRegistered(spec.withLease(LeasePolicy.ofTtl(TTL))))
