@@ -215,7 +215,6 @@ components:
         metadata: {type: object, additionalProperties: {type: string}}
         tags: {type: array, items: {type: string}}
         endpoints: {type: array, items: {type: object, properties: {type: {type: string}, url: {type: string}}}}
-        authorizedRoles: {type: array, items: {type: string}}
         weight: {type: integer, minimum: 1, maximum: 1000000}
         ttl_seconds: {type: integer, minimum: 1, maximum: 86400}
     SmallOutcome:

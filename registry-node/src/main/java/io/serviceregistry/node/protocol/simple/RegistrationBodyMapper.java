@@ -6,7 +6,6 @@ import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 
 /** Maps the body of a registration in the simple HTTP API to the input of the register operation. */
@@ -16,9 +15,10 @@ final class RegistrationBodyMapper {
     private RegistrationBodyMapper() {}
 
     static InstanceSpec.Builder draft(SimpleApiInstanceRef target, LenientJsonObject body) {
+        requireNoRoles(body);
         InstanceSpec.Builder spec = InstanceSpec.builder(target.key())
                 .endpoints(endpoints(target, body))
-                .metadata(new TreeMap<>(metadata(body)))
+                .metadata(new TreeMap<>(body.stringMap("metadata")))
                 .tags(body.findStrings("tags").orElse(List.of()))
                 .removeAfterMillis(InstanceValidator.DEFAULT_REMOVE_AFTER_MILLIS);
         body.findNumber("weight", 1, InstanceValidator.MAX_WEIGHT).ifPresent(weight -> spec.weight((int) weight));
@@ -37,22 +37,14 @@ final class RegistrationBodyMapper {
         return endpoints;
     }
 
-    /** Returns the metadata, including {@code authorizedRoles} as a comma-separated entry. The registry does not enforce these roles. */
-    private static Map<String, String> metadata(LenientJsonObject body) {
-        Map<String, String> metadata = body.stringMap("metadata");
-        body.findStrings(ROLES).ifPresent(roles -> {
-            roles.forEach(RegistrationBodyMapper::checkRole);
-            if (metadata.put(ROLES, String.join(",", roles)) != null) {
-                throw FieldValidationException.describing(
-                        "metadata." + ROLES, "given", "absent when " + ROLES + " is given");
-            }
-        });
-        return metadata;
-    }
-
-    private static void checkRole(String role) {
-        if (role.isEmpty() || role.indexOf(',') >= 0) {
-            throw new FieldValidationException(ROLES, role, "texts that are not empty and have no comma");
+    /** Rejects the field with which other registries restrict access. If it were ignored, a client would assume a protection that it lacks. */
+    private static void requireNoRoles(LenientJsonObject body) {
+        if (!body.findStrings(ROLES).orElse(List.of()).isEmpty()) {
+            throw FieldValidationException.describing(
+                    ROLES,
+                    "not empty",
+                    "none, because roles restrict nothing here; grant discover only to the service's callers,"
+                            + " or put the roles into metadata if another program enforces them");
         }
     }
 }

@@ -110,8 +110,7 @@ class InvalidSimpleApiRequestsTest {
                 "'endpoints':[{'type':'a b','url':'http://h:1'}]      | endpoints[0].type",
                 "'endpoints':[{'type':'a','url':'x://h:1'},{'type':'a','url':'x://h:2'}] | endpoints[1].type",
                 "'authorizedRoles':'admin'                            | authorizedRoles",
-                "'authorizedRoles':['a,b']                            | authorizedRoles",
-                "'authorizedRoles':[],'metadata':{'authorizedRoles':'a'} | metadata.authorizedRoles"
+                "'authorizedRoles':['admin']                          | authorizedRoles"
             })
     void rejectsInvalidOptionalField(String field, String named) throws Exception {
         assertField(

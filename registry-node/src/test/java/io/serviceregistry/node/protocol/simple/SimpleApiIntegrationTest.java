@@ -108,10 +108,10 @@ class SimpleApiIntegrationTest {
             http.send("POST", "/register", """
                     {"service":"user-service","address":"http://10.0.0.7:8080","metadata":{"version":"2"},
                      "tags":["canary","blue"],"endpoints":[{"type":"amqp","url":"amqp://10.0.0.7:5672"}],
-                     "authorizedRoles":["admin","user"],"weight":7,"ttl_seconds":null,"color":{"of":["no","interest"]}}
+                     "authorizedRoles":[],"weight":7,"ttl_seconds":null,"color":{"of":["no","interest"]}}
                     """);
             InstanceSpec spec = registered();
-            assertThat(spec.metadata()).isEqualTo(Map.of("version", "2", "authorizedRoles", "admin,user"));
+            assertThat(spec.metadata()).isEqualTo(Map.of("version", "2"));
             assertThat(spec.tags()).containsExactly("blue", "canary");
             assertThat(spec.endpoints())
                     .containsExactly(
