@@ -2,6 +2,7 @@ package io.serviceregistry.node.api.error;
 
 import io.serviceregistry.node.auth.TokenFormat;
 import io.serviceregistry.node.core.permission.CallerIdentity;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 
 /** Thrown if a caller is not authenticated or lacks a permission. The request had no effect. */
 public final class AuthorizationException extends RuntimeException {
@@ -19,9 +20,13 @@ public final class AuthorizationException extends RuntimeException {
     private final String missing;
 
     private AuthorizationException(Reason reason, String message, CallerIdentity caller, String missing) {
+        this(reason, message, caller.abbreviated(), missing);
+    }
+
+    private AuthorizationException(Reason reason, String message, String caller, String missing) {
         super(message, null, false, false);
         this.reason = reason;
-        this.caller = caller.abbreviated();
+        this.caller = caller;
         this.missing = missing;
     }
 
@@ -65,6 +70,12 @@ public final class AuthorizationException extends RuntimeException {
                 "the permissions of " + caller.describe() + " have changed or expired",
                 caller,
                 "");
+    }
+
+    /** Returns this error with the reason for a permission that the caller may not expect to need, and with the rule that grants it. */
+    public AuthorizationException explained(String why, RequiredPermission need) {
+        return new AuthorizationException(
+                reason, getMessage() + ": " + why + "; add the rule " + need.asRule(), caller, missing);
     }
 
     public Reason reason() {

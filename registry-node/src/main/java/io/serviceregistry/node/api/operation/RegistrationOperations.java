@@ -1,5 +1,6 @@
 package io.serviceregistry.node.api.operation;
 
+import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.api.cluster.LeaseRenewalSubmitter;
 import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FieldValidationException;
@@ -176,6 +177,10 @@ public final class RegistrationOperations {
 
     private static InstanceSpec validated(InstanceSpec.Builder draft) {
         InstanceSpec spec = InstanceValidator.spec("instance", draft);
+        if (spec.key().service().namespace().equals(AccessRule.NODES)) {
+            throw new FieldValidationException(
+                    "instance.key.namespace", AccessRule.NODES, "another one, because rules use it for Consul nodes");
+        }
         WeightValidator.warmup("instance.metadata", spec.metadata());
         return spec;
     }

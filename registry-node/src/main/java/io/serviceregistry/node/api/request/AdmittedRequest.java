@@ -157,7 +157,7 @@ public final class AdmittedRequest {
                     foreign, view.federation().homeOf(foreign).orElseThrow(), !isAnonymousUnderAccessControl(rights));
         }
         if (firstMissing != null) {
-            throw proof.credentialError().isPresent() ? authenticationError() : denial(rights, firstMissing.toString());
+            throw proof.credentialError().isPresent() ? authenticationError() : denial(rights, firstMissing);
         }
         return rights;
     }
@@ -223,11 +223,13 @@ public final class AdmittedRequest {
         return null;
     }
 
-    private AuthorizationException denial(Permissions rights, String missing) {
-        return proof.jwt()
+    private AuthorizationException denial(Permissions rights, RequiredPermission need) {
+        String missing = need.toString();
+        AuthorizationException denial = proof.jwt()
                 .filter(any -> rights.withoutAnonymous().grants().isEmpty())
                 .map(jwt -> AuthorizationException.noGrant(identity(), missing, jwt.describeClaim()))
                 .orElseGet(() -> AuthorizationException.missingPermission(identity(), missing));
+        return need.scope().isOneNode() ? denial.explained("the request changes a Consul node", need) : denial;
     }
 
     private RuntimeException authenticationError() {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Authorizes aliases: names other than its service's under which callers find an instance, such as a Eureka VIP or a node name. An alias
- * needs the permission to register a service of that name.
+ * needs the permission to register a service of that name, or a Consul node of that name.
  *
  * <p>If a registration states the alias, the caller is checked against {@link #need}. Some DNS names only follow from a service's name or an
  * instance's id. The state does not record who registered those, so DNS checks every grant that could have.
@@ -35,6 +35,12 @@ public final class AliasPermissions {
                 AccessVerb.REGISTER,
                 new ServiceKey(
                         namespace, name.substring(0, Math.min(name.length(), InstanceValidator.MAX_NAME_BYTES))));
+    }
+
+    /** Returns the permission to change a Consul node, whose name is folded like any alias. */
+    public static RequiredPermission needForNode(String namespace, String node) {
+        String name = need(namespace, node).scope().service();
+        return RequiredPermission.of(AccessVerb.REGISTER, new AccessScope(namespace, name, true));
     }
 
     /** Returns the grants that allow registering a service. Scans all grants. */

@@ -65,6 +65,17 @@ public record Permissions(boolean unenforced, List<Grant> grants) {
         return patterns(AccessVerb.DISCOVER, namespace);
     }
 
+    /** Returns the name patterns of the Consul nodes that the caller may discover in addition to those of {@link #visiblePatterns}. */
+    public List<String> visibleNodePatterns() {
+        return rules().stream()
+                .filter(rule -> rule.namespace().equals(AccessRule.NODES)
+                        && rule.verbs().contains(AccessVerb.DISCOVER))
+                .map(AccessRule::service)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     /** Returns the sorted patterns of the names in a namespace on which the caller is allowed a verb. */
     public List<String> patterns(AccessVerb verb, String namespace) {
         if (allows(RequiredPermission.of(verb, new AccessScope(namespace, AccessRule.ALL)))) {

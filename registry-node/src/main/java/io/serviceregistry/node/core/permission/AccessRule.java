@@ -10,6 +10,9 @@ public record AccessRule(List<AccessVerb> verbs, String namespace, String servic
     /** The wildcard that matches all names. */
     public static final String ALL = "*";
 
+    /** The reserved namespace of the rules that name Consul nodes. The state machine never authorizes a node. */
+    public static final String NODES = "_node";
+
     /** Allows every operation on the catalog and the cluster. */
     public static final AccessRule EVERYTHING = new AccessRule(
             List.of(AccessVerb.DISCOVER, AccessVerb.REGISTER, AccessVerb.OPERATE, AccessVerb.ADMIN), ALL, ALL);
@@ -22,7 +25,22 @@ public record AccessRule(List<AccessVerb> verbs, String namespace, String servic
     }
 
     public boolean allows(AccessVerb verb, AccessScope scope) {
-        return verbs.contains(verb) && matches(namespace, scope.namespace()) && matches(service, scope.service());
+        return verbs.contains(verb)
+                && (scope.node()
+                        ? coversNode(scope)
+                        : matches(namespace, scope.namespace()) && matches(service, scope.service()));
+    }
+
+    /**
+     * The prefix of a team's services says nothing about hosts, which also run the services of other teams. A rule for services therefore
+     * covers a node only by its exact name, or if it covers all services that the node can affect.
+     */
+    private boolean coversNode(AccessScope scope) {
+        if (namespace.equals(NODES)) {
+            return matches(service, scope.service());
+        }
+        return matches(namespace, scope.namespace())
+                && (!scope.isOneNode() || service.equals(ALL) || service.equals(scope.service()));
     }
 
     /** Returns true if the pattern matches the name. Real names never contain {@code *}, so only {@link #ALL} matches {@link #ALL}. */

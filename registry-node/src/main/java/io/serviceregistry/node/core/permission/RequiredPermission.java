@@ -3,6 +3,7 @@ package io.serviceregistry.node.core.permission;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.List;
+import java.util.Locale;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,11 @@ public record RequiredPermission(
 
     public static RequiredPermission onName(AccessVerb verb, QualifiedName name) {
         return of(verb, AccessScope.ofName(name));
+    }
+
+    /** Returns the rule that grants this permission, as {@code registryctl} accepts it. Requires a verb and a scope with a name. */
+    public String asRule() {
+        return String.valueOf(verb).toLowerCase(Locale.ROOT).replace('_', '-') + ':' + scope;
     }
 
     @Override

@@ -309,7 +309,8 @@ record ConsulBlockingQueries(
                         authorized
                                 .readView()
                                 .permissions()
-                                .visiblePatterns(authorized.catalog().namespace()))),
+                                .visiblePatterns(authorized.catalog().namespace()),
+                        authorized.readView().permissions().visibleNodePatterns())),
                 UTF_8);
     }
 }

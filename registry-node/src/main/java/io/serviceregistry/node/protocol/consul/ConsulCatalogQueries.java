@@ -194,7 +194,7 @@ public record ConsulCatalogQueries(
                         call,
                         topic,
                         query,
-                        RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceIn(namespace)))
+                        RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceOrNodeIn(namespace)))
                 : list(call, topic, query);
     }
 
@@ -294,7 +294,10 @@ public record ConsulCatalogQueries(
     private CompletableFuture<HttpResponse> list(
             ConsulRequest call, BlockingQueryTopic topic, Function<AuthorizedConsulCatalog, Object> query) {
         return queries.respond(
-                call, topic, query, RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceIn(namespace)));
+                call,
+                topic,
+                query,
+                RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceOrNodeIn(namespace)));
     }
 
     /**

@@ -109,7 +109,8 @@ final class ConsulNodeRecords {
                 nodes.byName().getOrDefault(node, TreePMap.empty()).values();
         List<InstanceSpec> services = liveServices(from, candidates).toList();
         RequiredPermission discoverName = RequiredPermission.of(
-                AccessVerb.DISCOVER, AliasPermissions.need(namespace, node).scope());
+                AccessVerb.DISCOVER,
+                AliasPermissions.needForNode(namespace, node).scope());
         if (services.isEmpty() && !from.permissions().allows(discoverName)) {
             return Optional.empty();
         }
@@ -175,7 +176,7 @@ final class ConsulNodeRecords {
     private Optional<DnsHost> claimedById(AuthorizedReadView from, String node, List<InstanceSpec> instances) {
         boolean open = from.permissions().unenforced();
 
-        RequiredPermission name = AliasPermissions.need(namespace, node);
+        RequiredPermission name = AliasPermissions.needForNode(namespace, node);
         return instances.stream()
                 .filter(spec -> ConsulOriginFields.of(spec).isEmpty())
                 .filter(spec -> open

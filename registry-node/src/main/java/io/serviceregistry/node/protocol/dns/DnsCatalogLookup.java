@@ -115,7 +115,7 @@ final class DnsCatalogLookup {
                 create.apply(catalogs.local(), host -> host),
                 (remote, mirror) -> create.apply(mirror, host -> zone.fromRemote(host, remote)));
         // The letter case of the service is not known yet, so its own permission is checked in the view.
-        this.need = RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceIn(namespace));
+        this.need = RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceOrNodeIn(namespace));
         this.servers = new ConsulServerRecords(config, members);
         this.thread = thread;
     }

@@ -87,12 +87,17 @@ class AliasPermissionsTest {
     @Test
     void anInstanceIdClaimsANodeNameOnlyWithThePermissionForIt() {
         allow("alpha", "alpha-*");
-        allow("db", "postgres", "db-*");
+        allow("db", "postgres", "db-1");
         Stream.of("DB-1/x", "unused/x", "alpha-1/x").forEach(id -> register(instance("alpha-x", id, "10.6.6.6")));
         register(instance("postgres", "db-1/p", "10.0.0.1"));
 
         assertThat(addresses("db-1.node")).containsExactly("10.0.0.1");
         assertThat(addresses("unused.node")).isEmpty();
+        assertThat(addresses("alpha-1.node")).isEmpty();
+        zone.applyAsOperator(AuthFixtures.grant(
+                "alpha",
+                AuthFixtures.rule(AccessVerb.REGISTER, "alpha-*"),
+                new AccessRule(List.of(AccessVerb.REGISTER), AccessRule.NODES, "alpha-*")));
         assertThat(addresses("alpha-1.node")).containsExactly("10.6.6.6");
     }
 

@@ -49,7 +49,7 @@ public record AuthorizedConsulCatalog(ConsulCatalog catalog, AuthorizedReadView 
 
     /** Returns the permission to change a Consul node. A node name is an {@linkplain AliasPermissions alias}. */
     public RequiredPermission nodePermission(String node) {
-        return AliasPermissions.need(catalog.namespace(), node);
+        return AliasPermissions.needForNode(catalog.namespace(), node);
     }
 
     public boolean mayWriteNode(String node) {
@@ -183,7 +183,8 @@ public record AuthorizedConsulCatalog(ConsulCatalog catalog, AuthorizedReadView 
             throw new ConsulApiException(
                     403,
                     "Permission denied: changing the address of the node " + MessageEscaper.quote(node)
-                            + " needs REGISTER on its name and on all its services");
+                            + " needs the rule " + nodePermission(node).asRule()
+                            + ", and REGISTER on all its services");
         }
     }
 

@@ -98,7 +98,7 @@ public final class ConsulCatalogCache extends DerivedCatalogIndex<ConsulCatalog>
      * nor skips a status change as redundant.
      */
     public CompletableFuture<AuthorizedConsulCatalog> readForWrite(ApiCaller caller) {
-        RequiredPermission need = RequiredPermission.of(AccessVerb.REGISTER, AccessScope.anyServiceIn(namespace));
+        RequiredPermission need = RequiredPermission.of(AccessVerb.REGISTER, AccessScope.anyServiceOrNodeIn(namespace));
         return authorize(() -> source.viewToWrite(caller, ReadConsistencyParameters.LINEARIZABLE, need));
     }
 
