@@ -3,7 +3,6 @@ package io.serviceregistry.checks;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -72,7 +71,7 @@ public final class HealthCheckEngine implements AutoCloseable {
             String name, AddressFilter rule, int maxConcurrent, ProbeCounters counters, Consumer<String> warnings) {
         // Timers run on the I/O thread, so a stall that delays a response also delays its timeout.
         loops = new NioEventLoopGroup(1, new DefaultThreadFactory(name, true));
-        resolver = new ProbeHostResolver(new DefaultThreadFactory(name + "-names", true), InetAddress::getAllByName);
+        resolver = new ProbeHostResolver(name);
         connector = new ProbeConnector(loops, resolver, rule);
         scheduler = new ProbeScheduler(
                 loops.next(), System::nanoTime, new SplittableRandom(), maxConcurrent, counters, warnings);

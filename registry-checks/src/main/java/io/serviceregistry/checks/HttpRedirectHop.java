@@ -74,7 +74,7 @@ record HttpRedirectHop(ProbeTarget target, HttpProbeSpec request, int redirects)
             headers.putIfAbsent("Authorization", HttpProbeSpec.basicAuthorization(parts.group(1)));
         }
         String serverName = host.equalsIgnoreCase(target.host()) ? target.serverName() : "";
-        return Optional.of(new ProbeTarget(host, port, tls, target.skipVerify(), serverName));
+        return Optional.of(new ProbeTarget(host, port, tls, target.skipVerify(), serverName, target.filter()));
     }
 
     /** Resolves a relative path and query against a base path (RFC 3986, section 5.2). */

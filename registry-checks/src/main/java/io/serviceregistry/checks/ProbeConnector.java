@@ -102,7 +102,8 @@ final class ProbeConnector {
                 : "unknown host " + attempt.target().host();
         for (InetAddress address : addresses) {
             var socket = new InetSocketAddress(address, attempt.target().port());
-            Optional<String> rejection = rule.findRejection(socket);
+            Optional<String> rejection = rule.findRejection(socket)
+                    .or(() -> attempt.target().filter().findRejection(socket));
             if (rejection.isPresent()) {
                 failureOutput = (attempt.redirected() ? "redirect " : "") + rejection.get();
             } else if (allowed.size() < MAX_ADDRESSES) {

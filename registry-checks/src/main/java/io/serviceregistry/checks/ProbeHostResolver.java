@@ -1,6 +1,7 @@
 package io.serviceregistry.checks;
 
 import io.netty.util.NetUtil;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.net.InetAddress;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -25,7 +27,7 @@ import java.util.function.LongSupplier;
  * Resolves host names with the system resolver, including its hosts file and search domains. Each blocking lookup runs on its own thread,
  * so an unresponsive name server does not delay other names. Thread-safe.
  */
-final class ProbeHostResolver {
+public final class ProbeHostResolver {
     /** A blocking name lookup, like {@link InetAddress#getAllByName}. */
     interface Resolver {
         InetAddress[] resolve(String host) throws UnknownHostException;
@@ -63,6 +65,11 @@ final class ProbeHostResolver {
     /** The hosts that are in use, keyed by their own {@code name} object. */
     private final Map<String, WeakReference<Host>> hosts = new WeakHashMap<>();
 
+    /** Creates a resolver whose daemon threads have names that start with {@code name}, and exit when they are idle. */
+    public ProbeHostResolver(String name) {
+        this(new DefaultThreadFactory(name + "-names", true), InetAddress::getAllByName);
+    }
+
     ProbeHostResolver(ThreadFactory factory, Resolver resolver) {
         this(factory, resolver, systemHidesDnsFailures(), System::nanoTime, SLOW_AFTER);
     }
@@ -92,6 +99,21 @@ final class ProbeHostResolver {
         }
         hosts.put(host.name, new WeakReference<>(host));
         return host;
+    }
+
+    /** Returns the addresses of a host, or an empty list if it is unknown. The future fails if too many lookups are in progress. */
+    public CompletableFuture<List<InetAddress>> addresses(String name) {
+        return CompletableFuture.completedFuture(name).thenApply(this::host).thenCompose(Host::addresses);
+    }
+
+    /** Parses an IP address without a lookup, and drops its scope. Returns empty for any other text. */
+    public static Optional<InetAddress> parseAddress(String host) {
+        byte[] bytes = NetUtil.createByteArrayFromIpAddressString(host);
+        try {
+            return bytes == null ? Optional.empty() : Optional.of(InetAddress.getByAddress(bytes));
+        } catch (UnknownHostException e) {
+            throw new IllegalStateException("an address has 4 or 16 bytes", e);
+        }
     }
 
     static boolean isAddress(String host) {

@@ -15,7 +15,8 @@ public final class ReplicaFeatureLevels {
     private record Release(int major, int minor, int level) {}
 
     /** The releases that have introduced a level, with the newest first. A new level needs a new row. */
-    private static final List<Release> RELEASES = List.of(new Release(1, 3, 13), new Release(1, 2, OLDEST));
+    private static final List<Release> RELEASES =
+            List.of(new Release(2, 0, 14), new Release(1, 3, 13), new Release(1, 2, OLDEST));
 
     private ReplicaFeatureLevels() {}
 

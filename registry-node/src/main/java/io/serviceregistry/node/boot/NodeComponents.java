@@ -1,5 +1,6 @@
 package io.serviceregistry.node.boot;
 
+import io.serviceregistry.checks.ProbeHostResolver;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.cluster.ClusterEventLog;
 import io.serviceregistry.node.api.cluster.NodeStatusProvider;
@@ -177,7 +178,11 @@ final class NodeComponents {
                 new LocalCatalogSource(reads, admission, engine.state().feed(), hub));
         WatchOperations watches = new WatchOperations(roster.id(), reads, admission, hub);
         return new ApiOperations(
-                new RegistrationOperations(submissions, engine.renewals()::renew, admission),
+                new RegistrationOperations(
+                        submissions,
+                        engine.renewals()::renew,
+                        admission,
+                        new ProbeHostResolver(config.node().id() + "-admission")::addresses),
                 discovery,
                 watches,
                 new ConsumerLister(roster, consensus.nodeId(), admission, role.consumers(), threads.rpc()),

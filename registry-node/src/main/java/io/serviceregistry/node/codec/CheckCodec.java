@@ -64,6 +64,9 @@ final class CheckCodec {
                 .setTimeoutMillis(probe.timeoutMillis())
                 .setSuccesses(probe.successes())
                 .setFailures(probe.failures())
+                .addAllConfinedTo(probe.confinedTo().stream()
+                        .map(address -> text(address, "probe.confinedTo"))
+                        .toList())
                 .build();
     }
 
@@ -88,7 +91,8 @@ final class CheckCodec {
                 proto.getIntervalMillis(),
                 proto.getTimeoutMillis(),
                 proto.getSuccesses(),
-                proto.getFailures());
+                proto.getFailures(),
+                proto.getConfinedToList());
     }
 
     static CheckStatus status(Message where, int number) {

@@ -10,6 +10,7 @@ import io.serviceregistry.checks.ProbeStatus;
 import io.serviceregistry.checks.ProbeTarget;
 import io.serviceregistry.checks.ProbeTls;
 import io.serviceregistry.internal.ProbeSyntax;
+import io.serviceregistry.node.api.operation.ProbeAuthorizer;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
@@ -21,6 +22,7 @@ import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.view.CatalogView;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +79,8 @@ record HealthCheckDefinition(InstanceKey key, String name, ProbeSpec probe, Stri
                 endpoint.port(),
                 TLS_SCHEMES.contains(endpoint.scheme()),
                 probe.skipVerify(),
-                ProbeSyntax.serverName(uri));
+                ProbeSyntax.serverName(uri),
+                this::findRejection);
         return switch (probe.kind()) {
             case TCP ->
                 endpoint.scheme().equals(ProbeSyntax.TCP_WITH_TLS)
@@ -91,6 +94,12 @@ record HealthCheckDefinition(InstanceKey key, String name, ProbeSpec probe, Stri
                         () -> tls);
             case GRPC -> engine.grpc(target, probe.path(), probe.headers(), () -> tls);
         };
+    }
+
+    private Optional<String> findRejection(InetSocketAddress target) {
+        return probe.confinedTo().isEmpty() || probe.confinedTo().contains(ProbeAuthorizer.format(target.getAddress()))
+                ? Optional.empty()
+                : Optional.of("not probed: another address than the registrant's needs the permission operate");
     }
 
     /** Returns the replicated result of this health check, or empty if the check no longer exists. */

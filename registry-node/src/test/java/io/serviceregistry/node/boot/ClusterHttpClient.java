@@ -21,13 +21,15 @@ import java.time.Duration;
 final class ClusterHttpClient {
     private final HttpClient client;
     private final String token;
+    private final String forwardedFor;
     private final InProcessCluster nodes;
 
     ClusterHttpClient(InProcessCluster nodes) {
-        this(nodes, HttpClient.newHttpClient(), "");
+        this(nodes, HttpClient.newHttpClient(), "", "");
     }
 
-    private ClusterHttpClient(InProcessCluster nodes, HttpClient client, String token) {
+    private ClusterHttpClient(InProcessCluster nodes, HttpClient client, String token, String forwardedFor) {
+        this.forwardedFor = forwardedFor;
         this.client = client;
         this.token = token;
         this.nodes = nodes;
@@ -35,7 +37,12 @@ final class ClusterHttpClient {
 
     /** Returns a client that sends the given bearer token, or no token if it is empty. */
     ClusterHttpClient withToken(String other) {
-        return new ClusterHttpClient(nodes, client, other);
+        return new ClusterHttpClient(nodes, client, other, forwardedFor);
+    }
+
+    /** Returns a client that acts as a proxy for a caller with the given address. */
+    ClusterHttpClient from(String address) {
+        return new ClusterHttpClient(nodes, client, token, address);
     }
 
     /** Sets an access grant through the given node. */
@@ -72,6 +79,9 @@ final class ClusterHttpClient {
         }
         if (!token.isEmpty()) {
             request.header("authorization", "Bearer " + token);
+        }
+        if (!forwardedFor.isEmpty()) {
+            request.header("x-forwarded-for", forwardedFor);
         }
         return request.build();
     }

@@ -90,7 +90,7 @@ class GoldenFormatTest {
     private static final int FILE_FOOTER_BYTES = 48;
 
     /** The highest feature level that adds a field to snapshots. */
-    private static final int NEWEST_SNAPSHOT_LEVEL = FeatureLevel.REMEMBERED_REPLICAS;
+    private static final int NEWEST_SNAPSHOT_LEVEL = FeatureLevel.CONFINED_PROBES;
 
     /** The commands of each feature level that adds a domain. */
     private static final Map<Integer, List<Command>> DOMAIN_COMMANDS = Map.of(
@@ -107,6 +107,8 @@ class GoldenFormatTest {
                     .toList(),
             FeatureLevel.REMEMBERED_REPLICAS,
             List.of(new SetReplicaWait(7, 298_000)),
+            FeatureLevel.CONFINED_PROBES,
+            List.of(new RegisterInstance(SampleStateImages.confined(), Condition.NONE, 0)),
             FeatureLevel.WEIGHTS,
             Stream.concat(
                             WeightSamples.COMMANDS.stream(),
@@ -192,7 +194,7 @@ class GoldenFormatTest {
     }
 
     @Test
-    void levels7To13MatchTheGoldenFiles() throws IOException {
+    void levels7To14MatchTheGoldenFiles() throws IOException {
         for (int level : DOMAIN_COMMANDS.keySet()) {
             GoldenHexFile entries = entryFile("entry-level" + level + ".hex", domainEntry(level));
             assertThat(entries.text()).isEqualTo(entries.golden());
@@ -218,7 +220,8 @@ class GoldenFormatTest {
                 domainEntry(FeatureLevel.REPEATABLE_RECOVERY),
                 domainEntry(FeatureLevel.WEIGHTS),
                 domainEntry(FeatureLevel.QUOTAS),
-                domainEntry(FeatureLevel.REMEMBERED_REPLICAS))) {
+                domainEntry(FeatureLevel.REMEMBERED_REPLICAS),
+                domainEntry(FeatureLevel.CONFINED_PROBES))) {
             byte[] logged = LogEntryCodec.encode(proposed);
 
             assertThat(committed.read(ByteBuffer.wrap(logged), proposed))

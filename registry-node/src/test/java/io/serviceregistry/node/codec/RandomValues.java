@@ -407,7 +407,8 @@ final class RandomValues {
                 number(),
                 number(),
                 smallNumber(),
-                smallNumber());
+                smallNumber(),
+                list(2, this::text));
     }
 
     private ProtocolSpecificData origin() {

@@ -181,8 +181,16 @@ public final class SampleStateImages {
                                     : InstanceTrace.NONE));
         }
         if (featureLevel >= FeatureLevel.PROBES) {
-            contents.put(
-                    new Instance(probed(), 39, 2, 3, 4, 86_300_000, ChangeReason.UPDATED, 0, Instance.NOT_EXPIRED));
+            contents.put(new Instance(
+                    featureLevel >= FeatureLevel.CONFINED_PROBES ? confined() : probed(),
+                    39,
+                    2,
+                    3,
+                    4,
+                    86_300_000,
+                    ChangeReason.UPDATED,
+                    0,
+                    Instance.NOT_EXPIRED));
             contents.leases.put(39L, new Lease(39, probed().key(), 15_000, 86_410_000, 0));
         }
         if (featureLevel >= FeatureLevel.LOCKS) {
@@ -266,6 +274,14 @@ public final class SampleStateImages {
                 .ttlMillis(15_000)
                 .removeAfterMillis(60_000)
                 .build();
+    }
+
+    /** Returns {@link #probed} with probes that may connect to two addresses only. */
+    static InstanceSpec confined() {
+        List<String> addresses = List.of("10.0.0.7", "fd00:0:0:0:0:0:0:7");
+        return probed().withChecks(probed().checks().stream()
+                .map(check -> check.withProbe(check.probe().withConfinement(addresses)))
+                .toList());
     }
 
     /** Returns a spec with protocol-specific data and one probe of each kind. */

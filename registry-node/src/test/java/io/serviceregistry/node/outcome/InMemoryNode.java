@@ -143,7 +143,7 @@ final class InMemoryNode {
                 mirrors,
                 clock);
         return new ApiOperations(
-                new RegistrationOperations(writes, null, admission),
+                new RegistrationOperations(writes, null, admission, AuthFixtures::unknownHost),
                 discovery,
                 watches,
                 null,

@@ -23,6 +23,7 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.time.Clock;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +48,11 @@ public final class AuthFixtures {
                 views,
                 timeout -> CompletableFuture.completedFuture(views.current()),
                 (caller, action) -> {});
+    }
+
+    /** Resolves the host name of a probe in a test without a name server. */
+    public static CompletableFuture<List<InetAddress>> unknownHost(String name) {
+        return CompletableFuture.completedFuture(List.of());
     }
 
     public static AuthServices auth(AuthConfig config, RateLimitConfig rateLimits, Clock clock) {

@@ -346,7 +346,8 @@ public final class RandomLog {
                 number(200),
                 100,
                 2,
-                3);
+                3,
+                oneIn(4) ? List.of(oneIn(2) ? "10.0.0.1" : "10.0.0.2") : List.of());
         return oneIn(6) ? probe.withoutSecrets() : probe;
     }
 

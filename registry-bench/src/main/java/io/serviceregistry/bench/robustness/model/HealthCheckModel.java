@@ -14,6 +14,7 @@ import java.util.Optional;
 record HealthCheckModel(ModelState state) {
     static final int LEVEL = 5;
     private static final int RETIMING_LEVEL = 11;
+    private static final int CONFINEMENT_LEVEL = 14;
     static final String HIDDEN = "(hidden)";
 
     private static final long TIME_TO_REPORT_MILLIS = 60_000;
@@ -22,10 +23,17 @@ record HealthCheckModel(ModelState state) {
 
     /** Returns the feature level that a registration or update with these health checks requires. */
     static int levelOf(List<Check> checks, boolean hasOrigin) {
+        if (checks.stream().anyMatch(check -> levelOf(check.getProbe()) > LEVEL)) {
+            return CONFINEMENT_LEVEL;
+        }
         boolean needed = checks.stream()
                 .anyMatch(
                         check -> check.hasProbe() || check.getRemoveAfterMillis() != 0 || check.getSinceMillis() != 0);
         return hasOrigin || needed ? LEVEL : ModelState.FIRST_LEVEL;
+    }
+
+    static int levelOf(Probe probe) {
+        return probe.getConfinedToCount() == 0 ? LEVEL : CONFINEMENT_LEVEL;
     }
 
     /** Merges the health checks of a request with the stored ones, and returns the spec to store, or empty if a probe is rejected. */
@@ -41,7 +49,9 @@ record HealthCheckModel(ModelState state) {
                 merge.addChecks(byUpdate && known.hasProbe() ? known : withSince(check, known));
             } else if (has(retimed(known, probe), probe)
                     && address(previous, probe).equals(address(requested, probe))) {
-                merge.addChecks(retimed(known, probe).toBuilder().setRemoveAfterMillis(check.getRemoveAfterMillis()));
+                Check.Builder kept =
+                        retimed(known, probe).toBuilder().setRemoveAfterMillis(check.getRemoveAfterMillis());
+                merge.addChecks(byUpdate ? kept : kept.setProbe(confinedLike(probe, kept.getProbe())));
             } else if (address(requested, probe).isEmpty()
                     || probe.getHeadersList().stream()
                             .anyMatch(header -> header.getValue().equals(HIDDEN))) {
@@ -132,7 +142,15 @@ record HealthCheckModel(ModelState state) {
     private static boolean has(Check check, Probe probe) {
         Probe.Builder shown = check.getProbe().toBuilder();
         shown.getHeadersBuilderList().forEach(header -> header.setValue(HIDDEN));
-        return probe.equals(check.getProbe()) || probe.equals(shown.build());
+        Probe given = confinedLike(check.getProbe(), probe);
+        return given.equals(check.getProbe()) || given.equals(shown.build());
+    }
+
+    private static Probe confinedLike(Probe example, Probe probe) {
+        return probe.toBuilder()
+                .clearConfinedTo()
+                .addAllConfinedTo(example.getConfinedToList())
+                .build();
     }
 
     private static Optional<String> address(InstanceSpec spec, Probe probe) {

@@ -128,7 +128,8 @@ final class ModelSizes {
         long ofProbe = 1_024
                 + text(probe.getEndpoint(), probe.getPath(), probe.getMethod(), probe.getBodyContains())
                 + 2 * entries(probe.getHeadersList())
-                + 20L * probe.getStatusesCount();
+                + 20L * probe.getStatusesCount()
+                + text(probe.getConfinedToList().toArray(String[]::new));
         return 128 + text(check.getName(), check.getOutput()) + (check.hasProbe() ? ofProbe : 0);
     }
 

@@ -126,7 +126,9 @@ public final class RegistryModel {
             case RESUME_LOCKS, CONFIRM_HOMES -> RecoveryModel.LEVEL;
             case SET_REMOTE, REMOVE_REMOTE -> FederationModel.LEVEL;
             case RENEW -> command.getRenew().getRightsBefore() == 0 ? ModelState.FIRST_LEVEL : ACCESS_CONTROL_LEVEL;
-            case REPORT_CHECK, REMOVE_CRITICAL -> HealthCheckModel.LEVEL;
+            case REPORT_CHECK ->
+                HealthCheckModel.levelOf(command.getReportCheck().getProbe());
+            case REMOVE_CRITICAL -> HealthCheckModel.LEVEL;
             case REGISTER -> HealthCheckModel.levelOf(spec.getChecksList(), spec.hasOrigin());
             case UPDATE -> HealthCheckModel.levelOf(update.getChecks().getChecksList(), update.hasOrigin());
             case FOUND_CLUSTER -> BOOTSTRAP_ID_LEVEL;

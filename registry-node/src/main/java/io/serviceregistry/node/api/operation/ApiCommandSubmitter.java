@@ -81,6 +81,23 @@ public final class ApiCommandSubmitter {
             @Nullable RequestId request,
             Command command,
             Function<AdmittedRequest, CompletableFuture<?>> precheck) {
+        return submitAmended(
+                caller,
+                action,
+                lane,
+                request,
+                command,
+                ticket -> precheck.apply(ticket).thenApply(allowed -> command));
+    }
+
+    /** Submits the command that {@code amend} returns in place of the given one, once it has authorized the request. */
+    CompletableFuture<CommandResult> submitAmended(
+            ApiCaller caller,
+            ApiRequestKind action,
+            WritePriority lane,
+            @Nullable RequestId request,
+            Command command,
+            Function<AdmittedRequest, CompletableFuture<Command>> amend) {
         if (request != null) {
             InstanceValidator.request("request_id", request);
         }
@@ -94,12 +111,12 @@ public final class ApiCommandSubmitter {
             // Checked before the command is logged, because a member that runs an older version would halt on it.
             throw new FeatureLevelRequiredException(command.requiredLevel(), level);
         }
-        CompletableFuture<CommandResult> result = precheck.apply(ticket)
-                .thenCompose(allowed -> write(
+        CompletableFuture<CommandResult> result = amend.apply(ticket)
+                .thenCompose(amended -> write(
                         ticket,
                         lane,
                         request,
-                        command,
+                        amended,
                         ticket.recordedIdentity(views.current()),
                         views.current().image().featureLevel() >= FeatureLevel.ACCESS_CONTROL));
         return admission

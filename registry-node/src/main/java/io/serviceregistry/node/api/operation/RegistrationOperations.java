@@ -1,6 +1,5 @@
 package io.serviceregistry.node.api.operation;
 
-import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.api.cluster.LeaseRenewalSubmitter;
 import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FieldValidationException;
@@ -11,6 +10,7 @@ import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.WeightValidator;
+import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -24,8 +24,10 @@ import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.RequestId;
+import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.replication.WritePriority;
+import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
@@ -62,10 +64,16 @@ public final class RegistrationOperations {
 
     private final ApiCommandSubmitter submissions;
     private final RenewalAuthorizer renewals;
+    private final ProbeAuthorizer probes;
     private final AdmissionControl admission;
 
+    /** @param resolver returns the addresses of a host name, without blocking */
     public RegistrationOperations(
-            ApiCommandSubmitter submissions, LeaseRenewalSubmitter renewals, AdmissionControl admission) {
+            ApiCommandSubmitter submissions,
+            LeaseRenewalSubmitter renewals,
+            AdmissionControl admission,
+            Function<String, CompletableFuture<List<InetAddress>>> resolver) {
+        this.probes = new ProbeAuthorizer(admission, resolver);
         this.submissions = submissions;
         this.renewals = new RenewalAuthorizer(renewals, admission);
         this.admission = admission;
@@ -86,23 +94,47 @@ public final class RegistrationOperations {
         if (condition == Condition.PREVIOUS_LEASE) {
             FieldValidator.number("previous_lease_id", previousLeaseId, 1, Long.MAX_VALUE);
         }
-        return submissions
-                .submit(
-                        caller,
-                        ApiRequestKind.REGISTER,
-                        WritePriority.REGISTRATION,
-                        request,
-                        new RegisterInstance(spec, condition, previousLeaseId))
+        return submit(caller, request, new RegisterInstance(spec, condition, previousLeaseId))
                 .thenApply(result -> new Registered(result.position(), leaseId(result), spec.ttlMillis()));
     }
 
     /** Registers an instance only if its current revision is {@code seenRevision}, where 0 means that it must not exist. */
     public CompletableFuture<CommandPosition> replace(ApiCaller caller, InstanceSpec.Builder draft, long seenRevision) {
+        return submit(caller, null, replacement(validated(draft), seenRevision)).thenApply(CommandResult::position);
+    }
+
+    /** Returns the command of {@link #replace}. */
+    public static RegisterInstance replacement(InstanceSpec spec, long seenRevision) {
+        return new RegisterInstance(spec, seenRevision == 0 ? Condition.IF_ABSENT : Condition.NONE, 0, seenRevision);
+    }
+
+    /**
+     * Registers an instance with this node's own credentials, for a caller whose permission the state machine does not know.
+     *
+     * @param auditText the text of the audit line
+     * @param need the permission that replaces the one for the instance's service, also for its probes
+     */
+    public CompletableFuture<Registered> registerOnBehalf(
+            ApiCaller caller,
+            String auditText,
+            RequiredPermission need,
+            @Nullable RequestId request,
+            RegisterInstance given) {
         RegisterInstance command = new RegisterInstance(
-                validated(draft), seenRevision == 0 ? Condition.IF_ABSENT : Condition.NONE, 0, seenRevision);
-        return submissions
-                .submit(caller, ApiRequestKind.REGISTER, WritePriority.REGISTRATION, null, command)
-                .thenApply(CommandResult::position);
+                validated(given.spec().toBuilder()),
+                given.condition(),
+                given.previousLeaseId(),
+                given.expectedRevision());
+        ApiCaller internal = new ApiCaller(caller.address(), caller.timeout(), RequestCredentials.INTERNAL);
+        AdmittedRequest ticket = admission.admit(caller, ApiRequestKind.REGISTER, need);
+        CompletableFuture<Registered> registered = admission
+                .authorizeLinearizably(ticket)
+                .thenCompose(allowed -> probes.authorize(ticket, need.scope(), command))
+                .thenCompose(amended -> submissions.submit(
+                        internal, ApiRequestKind.REGISTER, WritePriority.REGISTRATION, request, amended))
+                .thenApply(result -> new Registered(
+                        result.position(), leaseId(result), command.spec().ttlMillis()));
+        return admission.audit(ticket, () -> auditText).track(registered, done -> OptionalLong.empty());
     }
 
     /** Renews 1..{@link #MAX_RENEWALS} distinct leases. The array is neither modified nor retained. */
@@ -117,7 +149,13 @@ public final class RegistrationOperations {
         UpdateInstance command = InstanceValidator.update(update);
         WeightValidator.warmup("metadata", command.metadata());
         return submissions
-                .submit(caller, ApiRequestKind.REGISTER, lane(command.status()), request, command)
+                .submitAmended(
+                        caller,
+                        ApiRequestKind.REGISTER,
+                        lane(command.status()),
+                        request,
+                        command,
+                        ticket -> probes.authorize(ticket, command))
                 .thenApply(RegistrationOperations::updated);
     }
 
@@ -173,6 +211,17 @@ public final class RegistrationOperations {
     /** Returns the number of writes of this node's callers that wait for the log, without renewals. */
     public int pendingWrites() {
         return submissions.pending();
+    }
+
+    private CompletableFuture<CommandResult> submit(
+            ApiCaller caller, @Nullable RequestId request, RegisterInstance command) {
+        return submissions.submitAmended(
+                caller,
+                ApiRequestKind.REGISTER,
+                WritePriority.REGISTRATION,
+                request,
+                command,
+                ticket -> probes.authorize(ticket, command.requiredPermission().scope(), command));
     }
 
     private static InstanceSpec validated(InstanceSpec.Builder draft) {

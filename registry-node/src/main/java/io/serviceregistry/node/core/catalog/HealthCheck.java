@@ -3,6 +3,7 @@ package io.serviceregistry.node.core.catalog;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.common.HeapSize;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,9 +47,28 @@ public record HealthCheck(
         return new HealthCheck(name, status, output, probe, removeAfterMillis, timeMillis);
     }
 
-    /** Returns true if the given probe equals this check's probe, with or without its header values redacted. */
+    public HealthCheck withProbe(ProbeSpec other) {
+        return new HealthCheck(name, status, output, other, removeAfterMillis, sinceMillis);
+    }
+
+    /** Returns the feature level that a command with these checks requires. */
+    public static int requiredLevel(List<HealthCheck> checks) {
+        int level = FeatureLevel.FIRST;
+        for (HealthCheck check : checks) {
+            if (!check.isBasic()) {
+                level = Math.max(level, check.probe == null ? FeatureLevel.PROBES : check.probe.requiredLevel());
+            }
+        }
+        return level;
+    }
+
+    /** Returns true if the given probe equals this check's probe, with or without its header values redacted. Ignores their confinement. */
     public boolean hasProbe(ProbeSpec other) {
-        return probe != null && (probe.equals(other) || probe.withoutSecrets().equals(other));
+        if (probe == null) {
+            return false;
+        }
+        ProbeSpec comparable = other.withConfinement(probe.confinedTo());
+        return probe.equals(comparable) || probe.withoutSecrets().equals(comparable);
     }
 
     /** Returns true if the check is critical and will remove its instance unless it recovers. */

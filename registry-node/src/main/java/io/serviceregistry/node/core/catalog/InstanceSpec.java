@@ -74,12 +74,9 @@ public record InstanceSpec(
 
     /** Returns the lowest feature level at which every member can apply and store this spec. */
     public int requiredLevel() {
-        for (HealthCheck check : checks) {
-            if (!check.isBasic()) {
-                return FeatureLevel.PROBES;
-            }
-        }
-        return origin.equals(ProtocolSpecificData.NONE) ? FeatureLevel.FIRST : FeatureLevel.PROBES;
+        return Math.max(
+                HealthCheck.requiredLevel(checks),
+                origin.equals(ProtocolSpecificData.NONE) ? FeatureLevel.FIRST : FeatureLevel.PROBES);
     }
 
     /** Returns the total length of the strings in this spec, apart from its key and its checks. Used to estimate its size. */

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.catalog;
 
 import io.serviceregistry.internal.AccessSyntax;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.common.HeapSize;
 import java.util.List;
@@ -18,6 +19,8 @@ import java.util.TreeMap;
  * @param statuses the HTTP status codes that pass; if empty, 2xx passes and 429 is a warning
  * @param successes the number of consecutive successes that make the check pass
  * @param failures the number of consecutive failures that make the check critical
+ * @param confinedTo the only IP addresses to which the probe may connect, or empty for any. The node that admits a request sets them, and no
+ *     API accepts or returns them
  */
 public record ProbeSpec(
         Kind kind,
@@ -31,7 +34,8 @@ public record ProbeSpec(
         long intervalMillis,
         long timeoutMillis,
         int successes,
-        int failures)
+        int failures,
+        List<String> confinedTo)
         implements Fingerprint.Part {
     /** The placeholder that readers get instead of a header value. */
     public static final String REDACTED = AccessSyntax.REDACTED;
@@ -57,6 +61,37 @@ public record ProbeSpec(
     public ProbeSpec {
         headers = MetadataMap.copyOf(headers);
         statuses = List.copyOf(statuses);
+        confinedTo = List.copyOf(confinedTo);
+    }
+
+    /** Creates a probe that may connect to any address. */
+    public ProbeSpec(
+            Kind kind,
+            String endpoint,
+            String path,
+            String method,
+            SortedMap<String, String> headers,
+            List<Integer> statuses,
+            String bodyContains,
+            boolean skipVerify,
+            long intervalMillis,
+            long timeoutMillis,
+            int successes,
+            int failures) {
+        this(
+                kind,
+                endpoint,
+                path,
+                method,
+                headers,
+                statuses,
+                bodyContains,
+                skipVerify,
+                intervalMillis,
+                timeoutMillis,
+                successes,
+                failures,
+                List.of());
     }
 
     /** Returns a probe of the instance's first endpoint, with all other fields unset. */
@@ -92,7 +127,37 @@ public record ProbeSpec(
                 intervalMillis,
                 timeoutMillis,
                 successes,
-                failures);
+                failures,
+                confinedTo);
+    }
+
+    /** Returns a copy that may connect only to the given addresses, or to any if there are none. */
+    public ProbeSpec withConfinement(List<String> addresses) {
+        return addresses.equals(confinedTo)
+                ? this
+                : new ProbeSpec(
+                        kind,
+                        endpoint,
+                        path,
+                        method,
+                        headers,
+                        statuses,
+                        bodyContains,
+                        skipVerify,
+                        intervalMillis,
+                        timeoutMillis,
+                        successes,
+                        failures,
+                        addresses);
+    }
+
+    /** Returns the probe as its registrant has defined it. */
+    public ProbeSpec unconfined() {
+        return withConfinement(List.of());
+    }
+
+    public int requiredLevel() {
+        return confinedTo.isEmpty() ? FeatureLevel.PROBES : FeatureLevel.CONFINED_PROBES;
     }
 
     /** Returns a copy with the interval, timeout and thresholds of another probe. */
@@ -109,7 +174,8 @@ public record ProbeSpec(
                 other.intervalMillis,
                 other.timeoutMillis,
                 other.successes,
-                other.failures);
+                other.failures,
+                confinedTo);
     }
 
     /** Returns the total number of characters in the probe's strings. */
@@ -137,7 +203,8 @@ public record ProbeSpec(
                 + HeapSize.of(method)
                 + 2 * HeapSize.of(headers)
                 + 20L * statuses.size()
-                + HeapSize.of(bodyContains);
+                + HeapSize.of(bodyContains)
+                + confinedTo.stream().mapToLong(HeapSize::of).sum();
     }
 
     @Override
@@ -153,6 +220,11 @@ public record ProbeSpec(
                 .add(timeoutMillis)
                 .add(successes)
                 .add(failures);
+        if (!confinedTo.isEmpty()) {
+            // As in HealthCheck, no value that can follow a probe is negative.
+            fingerprint.add(-1).add(confinedTo.size());
+            confinedTo.forEach(fingerprint::add);
+        }
     }
 
     /** Omits header values, because the result may be logged. */
@@ -171,6 +243,7 @@ public record ProbeSpec(
                         intervalMillis,
                         timeoutMillis,
                         successes,
-                        failures);
+                        failures,
+                        confinedTo);
     }
 }

@@ -105,8 +105,11 @@ public final class FeatureLevel {
     /** The feature level from which commands and the change history carry the user of a JWT, and overrides record who set them. */
     public static final int RECORDED_USERS = 13;
 
+    /** The feature level from which a probe can be confined to the addresses of its registrant. */
+    public static final int CONFINED_PROBES = 14;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
-    public static final int NEWEST = 13;
+    public static final int NEWEST = 14;
 
     private FeatureLevel() {}
 }

@@ -6,7 +6,6 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
-import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
@@ -69,14 +68,13 @@ public record ProtocolInstanceImporter(ApiOperations operations, DataValidator v
                             }
                             // As in the Consul API, the caller needs no permission on the namespace that stores the
                             // nodes.
-                            ApiCaller internal =
-                                    new ApiCaller(caller.address(), caller.timeout(), RequestCredentials.INTERNAL);
-                            return registrations.forward(
+                            return registrations.registerOnBehalf(
                                     caller,
                                     "import the Consul node "
                                             + MessageEscaper.quote(spec.key().instanceId()),
-                                    () -> registrations.register(internal, request, draft, condition, leaseId),
-                                    need);
+                                    need,
+                                    request,
+                                    new RegisterInstance(draft.build(), condition, leaseId));
                         },
                         executor);
     }

@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.consul;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.serviceregistry.node.api.operation.ProbeAuthorizer;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.validation.InstanceValidator;
@@ -153,7 +154,7 @@ record ConsulNodeHandler(
      */
     CompletableFuture<AuthorizedConsulCatalog> put(
             ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulRegistration node) {
-        if (needsNoWrite(authorized, node)) {
+        if (needsNoWrite(call, authorized, node)) {
             return completedFuture(authorized);
         }
         String name = node.node().name();
@@ -167,7 +168,7 @@ record ConsulNodeHandler(
     /** Adds or replaces a check of the caller's node. Registering the same TTL check again restarts its TTL, and no other. */
     CompletableFuture<?> putCheck(ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulCheckDefinition check) {
         ConsulRegistration node = withChecks(current(authorized, call.node()), List.of(check));
-        if (!needsNoWrite(authorized, node)) {
+        if (!needsNoWrite(call, authorized, node)) {
             return put(call, authorized, node);
         }
         StoredConsulNode stored =
@@ -221,11 +222,13 @@ record ConsulNodeHandler(
         authorized.requireUniqueChecks(node, true);
         InstanceSpec.Builder draft = node.toValidDraft(ConsulOriginFields.nodeNamespace(catalog.namespace()), "Node");
         return registrations
-                .forward(
+                .registerOnBehalf(
                         call.caller(),
                         "register the Consul node " + MessageEscaper.quote(name),
-                        () -> ConsulRegistrationHandler.replace(registrations, onBehalfOf(call), catalog, draft),
-                        authorized.nodePermission(name))
+                        authorized.nodePermission(name),
+                        null,
+                        RegistrationOperations.replacement(
+                                draft.build(), ConsulRegistrationHandler.seenRevision(catalog, draft)))
                 .thenCompose(done -> synchronizer.syncNode(name));
     }
 
@@ -235,12 +238,18 @@ record ConsulNodeHandler(
     }
 
     /** Returns true if the node is unchanged, and the caller has the permission for it. */
-    private static boolean needsNoWrite(AuthorizedConsulCatalog authorized, ConsulRegistration node) {
+    private static boolean needsNoWrite(
+            ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulRegistration node) {
         String name = node.node().name();
         boolean unchanged = authorized
                 .catalog()
                 .findStoredNode(name)
-                .map(found -> ConsulRegistration.of(found.record()).equals(sorted(node)))
+                .map(found -> ConsulRegistration.of(found.record()).equals(sorted(node))
+                        && ProbeAuthorizer.keepsConfinement(
+                                found.record().spec(),
+                                call.caller(),
+                                authorized.readView().permissions(),
+                                authorized.nodePermission(name).scope()))
                 .orElse(isEmpty(node));
         return unchanged && authorized.mayWriteNode(name);
     }

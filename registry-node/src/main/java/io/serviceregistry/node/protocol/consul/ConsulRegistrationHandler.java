@@ -3,6 +3,7 @@ package io.serviceregistry.node.protocol.consul;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.operation.ProbeAuthorizer;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.validation.InstanceValidator;
@@ -13,6 +14,7 @@ import io.serviceregistry.node.config.value.TrustedProxies;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.common.ConditionalWrites;
@@ -250,6 +252,11 @@ public record ConsulRegistrationHandler(
             Instance stored =
                     catalog.view().find(draft.key()).map(InstanceView::instance).orElse(null);
             return stored != null
+                            && ProbeAuthorizer.keepsConfinement(
+                                    stored.spec(),
+                                    call.caller(),
+                                    authorized.readView().permissions(),
+                                    AccessScope.of(stored.key().service()))
                             && RepeatedRegistration.changesNothing(
                                     stored,
                                     InstanceValidator.spec("instance", draft),
@@ -280,14 +287,15 @@ public record ConsulRegistrationHandler(
             ApiCaller caller,
             ConsulCatalog authorized,
             InstanceSpec.Builder draft) {
-        return registrations.replace(
-                caller,
-                draft,
-                authorized
-                        .view()
-                        .find(draft.key())
-                        .map(found -> found.instance().modifiedRevision())
-                        .orElse(0L));
+        return registrations.replace(caller, draft, seenRevision(authorized, draft));
+    }
+
+    /** Returns the revision of an instance in the catalog, or 0 if it is absent. */
+    static long seenRevision(ConsulCatalog catalog, InstanceSpec.Builder draft) {
+        return catalog.view()
+                .find(draft.key())
+                .map(found -> found.instance().modifiedRevision())
+                .orElse(0L);
     }
 
     CompletableFuture<?> remove(ConsulRequest call, ConsulInstance listing) {

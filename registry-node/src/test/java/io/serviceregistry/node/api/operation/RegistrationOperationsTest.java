@@ -36,7 +36,8 @@ class RegistrationOperationsTest {
             new ApiCommandSubmitter(
                     log, log.views(), new RequestIdGenerator("n1", new SplittableRandom(1), log.views()), admission),
             log,
-            admission);
+            admission,
+            AuthFixtures::unknownHost);
 
     @Test
     void appliesDefaultsToOmittedFields() {

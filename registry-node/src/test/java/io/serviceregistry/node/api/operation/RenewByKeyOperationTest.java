@@ -49,7 +49,8 @@ class RenewByKeyOperationTest {
                             new RequestIdGenerator("n1", new SplittableRandom(1), log.views()),
                             admission),
                     log,
-                    admission));
+                    admission,
+                    AuthFixtures::unknownHost));
 
     @AfterEach
     void stop() {

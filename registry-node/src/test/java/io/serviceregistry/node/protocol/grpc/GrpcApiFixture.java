@@ -234,7 +234,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                 clock,
                 remote -> CompletableFuture.completedFuture(Optional.empty()));
         useCases = new ApiOperations(
-                new RegistrationOperations(submissions, log, admission),
+                new RegistrationOperations(submissions, log, admission, AuthFixtures::unknownHost),
                 discovery,
                 watches,
                 new ConsumerLister(

@@ -93,7 +93,7 @@ public final class HttpServerFixture implements AutoCloseable {
     public RegistrationOperations registrations() {
         ApiCommandSubmitter submissions = new ApiCommandSubmitter(
                 log, log.views(), new RequestIdGenerator("n1", new SplittableRandom(1), log.views()), admission);
-        return new RegistrationOperations(submissions, log, admission);
+        return new RegistrationOperations(submissions, log, admission, AuthFixtures::unknownHost);
     }
 
     public DiscoveryOperations discovery() {

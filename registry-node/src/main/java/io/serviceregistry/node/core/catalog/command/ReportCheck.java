@@ -25,7 +25,7 @@ public record ReportCheck(
         @Nullable ProbeSpec probe) implements Command {
     @Override
     public int requiredLevel() {
-        return FeatureLevel.PROBES;
+        return probe == null ? FeatureLevel.PROBES : probe.requiredLevel();
     }
 
     @Override

@@ -57,8 +57,9 @@ public record UpdateInstance(
 
     @Override
     public int requiredLevel() {
-        boolean plain = origin == null && (checks == null || checks.stream().allMatch(HealthCheck::isBasic));
-        return plain ? FeatureLevel.FIRST : FeatureLevel.PROBES;
+        return Math.max(
+                checks == null ? FeatureLevel.FIRST : HealthCheck.requiredLevel(checks),
+                origin == null ? FeatureLevel.FIRST : FeatureLevel.PROBES);
     }
 
     @Override

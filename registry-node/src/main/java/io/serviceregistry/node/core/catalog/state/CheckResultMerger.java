@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Clients resend their check definitions, each with its initial status. Applying that status would mark a healthy instance as down, or a
  * broken one as up. So a probe's result is kept as long as the probe and its target address are unchanged. From
- * {@link FeatureLevel#RETIMED_CHECKS}, the timing of the probe may differ.
+ * {@link FeatureLevel#RETIMED_CHECKS}, the timing of the probe may differ. An update also keeps the confinement of such a probe, whereas a
+ * registration replaces it.
  */
 final class CheckResultMerger {
     private CheckResultMerger() {}
@@ -27,7 +28,7 @@ final class CheckResultMerger {
                 requested,
                 check -> previous == null
                         ? check.withSince(nowMillis)
-                        : merge(check, previous, requested, nowMillis, level));
+                        : withConfinementOf(check, merge(check, previous, requested, nowMillis, level)));
     }
 
     /**
@@ -94,6 +95,13 @@ final class CheckResultMerger {
         // host.
         boolean same = kept.hasProbe(probe) && address(probe, previous).equals(address(probe, requested));
         return same ? kept : check.withSince(nowMillis);
+    }
+
+    private static HealthCheck withConfinementOf(HealthCheck requested, HealthCheck merged) {
+        return requested.probe() == null || merged.probe() == null
+                ? merged
+                : merged.withProbe(
+                        merged.probe().withConfinement(requested.probe().confinedTo()));
     }
 
     private static Optional<String> address(ProbeSpec probe, InstanceSpec spec) {

@@ -111,7 +111,7 @@ public record ConsulCheckDefinition(
     private static ConsulCheckDefinition of(
             ConsulInstance listing, ConsulInstanceData.CheckLabel label, HealthCheck check) {
         ConsulInstance.CheckState result = listing.checkState(label, check);
-        ProbeSpec probe = check.probe();
+        ProbeSpec probe = check.probe() == null ? null : check.probe().unconfined();
         String target = listing.spec().endpoints().stream()
                 .filter(each -> probe != null && each.name().equals(probe.endpoint()))
                 .findFirst()

@@ -55,6 +55,9 @@ public final class RepeatedRegistration {
         return spec.toBuilder()
                 .checks(spec.checks().stream()
                         .map(check -> check.withSince(HealthCheck.NO_TIMESTAMP))
+                        .map(check -> check.probe() == null
+                                ? check
+                                : check.withProbe(check.probe().unconfined()))
                         .toList())
                 .origin(ProtocolSpecificData.NONE)
                 .build();

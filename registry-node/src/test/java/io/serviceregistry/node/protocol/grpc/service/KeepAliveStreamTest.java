@@ -210,7 +210,8 @@ class KeepAliveStreamTest {
                     renewals.add(new CompletableFuture<>());
                     return renewals.get(renewals.size() - 1);
                 },
-                admission);
+                admission,
+                AuthFixtures::unknownHost);
         return KeepAliveStream.open(
                 by,
                 registrations,
