@@ -2,6 +2,7 @@
 
 Runs on the oldest and the newest supported Spring Boot.
 """
+import socket
 from collections import Counter
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from threading import Thread
@@ -9,22 +10,29 @@ from threading import Thread
 from stage import FAILURES, HOST, Cluster, call, expect, java, launch, perform, say, soon
 
 NODE = Cluster.HOSTS["n1"]
-GOOD, LIGHT, BROKEN, CLOSED, ALSO_CLOSED = range(9001, 9006)
+GOOD, LIGHT, BROKEN, CLOSED, ALSO_CLOSED, CLOSED_HTTPS = range(9001, 9007)
 WEIGHTS = {
     "weighted": {GOOD: 300, LIGHT: 100},
     "refusing": {GOOD: 100, CLOSED: 100, ALSO_CLOSED: 100},
     "broken": {GOOD: 100, BROKEN: 100},
+    "mixed": {GOOD: 100, CLOSED_HTTPS: 100},
 }
 EXPECTED = {
     "weighted": {f"{GOOD} body": 12, f"{LIGHT} body": 4},
     "refusing": {f"{GOOD} body": 16},
     "broken": {f"{GOOD} body": 11, "failed": 5},
+    "mixed": {f"{GOOD} body": 16},
 }
 CLIENTS = {"servlet": ["restclient", "feign", "gateway"], "reactive": ["webclient", "gateway"]}
 
 
 class Backend(BaseHTTPRequestHandler):
     """Responds with its port and the request's body. On the port BROKEN, it closes the connection instead."""
+
+    def handle(self) -> None:
+        # A TLS handshake need not have a line break, for which the server would wait.
+        if self.connection.recv(1, socket.MSG_PEEK).isalpha():
+            super().handle()
 
     def do_POST(self) -> None:
         port = self.connection.getsockname()[1]
@@ -72,6 +80,8 @@ def check(cluster: Cluster, kind: str, generation: str) -> None:
     large = "x" * 300_000  # more than the servlet Gateway retains
     results = {post("gateway", "refusing", large.encode()) for _ in range(3)} - {"failed"}
     expect(f"{program}, a large body arrives whole", results == {f"{GOOD} {large}"}, True)
+    if kind == "reactive":
+        expect(f"{program}, a route with lb:https to plaintext instances", post("gateway", "https"), "failed")
     if kind == "servlet":
         put_weight(b"8")
         soon(lambda: expect(program, registered(), [("EFFECTIVE_STATUS_UP", 8)]))
@@ -89,9 +99,10 @@ def trial() -> None:
     for client in {each for clients in CLIENTS.values() for each in clients}:
         for case, weights in WEIGHTS.items():
             for port, weight in weights.items():
+                scheme = "https" if port == CLOSED_HTTPS else "http"
                 instance = {
                     "key": {"instance_id": f"i{port}"},
-                    "endpoints": [{"uri": f"http://{HOST}:{port}"}],
+                    "endpoints": [{"uri": f"{scheme}://{HOST}:{port}"}],
                     "weight": weight,
                     "lease": {"ttl_millis": 3_600_000},
                 }

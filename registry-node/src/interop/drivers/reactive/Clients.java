@@ -38,9 +38,10 @@ class Clients {
     @Bean
     static RouteLocator routes(RouteLocatorBuilder builder) {
         RouteLocatorBuilder.Builder routes = builder.routes();
-        for (String service : List.of("gateway-weighted", "gateway-refusing", "gateway-broken")) {
+        for (String service : List.of("gateway-weighted", "gateway-refusing", "gateway-broken", "gateway-mixed")) {
             routes.route(route -> route.path("/gateway/" + service).uri("lb://" + service));
         }
+        routes.route(route -> route.path("/gateway/gateway-https").uri("lb:https://gateway-weighted"));
         return routes.build();
     }
 

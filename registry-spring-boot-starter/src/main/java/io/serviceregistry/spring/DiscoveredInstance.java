@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
@@ -89,14 +90,18 @@ record DiscoveredInstance(String serviceId, String instanceId, EndpointUri addre
         return isSecure(address.scheme());
     }
 
+    /**
+     * Returns the scheme, or null if it is the plaintext form of a web protocol. Spring replaces the scheme of a request with any other
+     * result, which would send a call to {@code https://service} in plaintext.
+     */
     @Override
-    public String getScheme() {
-        return address.scheme();
+    public @Nullable String getScheme() {
+        return address.scheme().equals("http") || address.scheme().equals("ws") ? null : address.scheme();
     }
 
     @Override
     public URI getUri() {
-        return URI.create(getScheme() + "://" + getHost() + ':' + getPort());
+        return URI.create(address.scheme() + "://" + getHost() + ':' + getPort());
     }
 
     @Override

@@ -16,7 +16,10 @@ import io.serviceregistry.node.boot.EmbeddedRegistry;
 import io.serviceregistry.test.ServiceRegistryTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
@@ -24,6 +27,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -56,6 +60,7 @@ import reactor.core.publisher.Mono;
 @SuppressWarnings("removal") // RestTemplate in Spring 7.1
 class LoadBalancingClusterTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final int TLS_HANDSHAKE_RECORD = 22;
     private static ConfigurableApplicationContext application;
 
     private final Map<String, HttpServer> servers = new HashMap<>();
@@ -96,6 +101,25 @@ class LoadBalancingClusterTest {
 
         assertThat(post(client, service, 12)).containsOnly("c:body");
         assertThat(received).hasSize(12);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"client", "template", "reactive"})
+    void anHttpsCallToAPlaintextInstanceStartsWithATlsHandshake(String client) throws Exception {
+        String service = "plaintext-" + client;
+        try (ServerSocket instance = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
+            instance.setSoTimeout((int) TIMEOUT.toMillis());
+            registry()
+                    .keepRegistered(
+                            spec(service, "a").withEndpoint("http", "http://127.0.0.1:" + instance.getLocalPort()))
+                    .awaitRegistered(TIMEOUT);
+
+            var unused = CompletableFuture.runAsync(() -> post(client, "https://" + service + "/"));
+
+            try (Socket connection = instance.accept()) {
+                assertThat(connection.getInputStream().read()).isEqualTo(TLS_HANDSHAKE_RECORD);
+            }
+        }
     }
 
     @ParameterizedTest

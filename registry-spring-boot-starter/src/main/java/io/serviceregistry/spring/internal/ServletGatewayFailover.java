@@ -1,6 +1,7 @@
 package io.serviceregistry.spring.internal;
 
 import io.serviceregistry.client.balance.ConnectFailures;
+import java.net.URI;
 import java.util.Map;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.CompletionContext;
@@ -79,7 +80,9 @@ final class ServletGatewayFailover implements LoadBalancerLifecycle<Object, Obje
                 if (instance == null) {
                     throw failure;
                 }
-                request.uri(balancer.reconstructURI(instance, original.getUri()));
+                // An lb:// route names no scheme, so that of the first instance must not apply to this one.
+                URI route = URI.create(original.getUri().toString().replaceFirst("^https:", "http:"));
+                request.uri(balancer.reconstructURI(instance, route));
             }
         }
     }
