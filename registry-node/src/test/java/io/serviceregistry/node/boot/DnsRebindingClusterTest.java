@@ -82,10 +82,14 @@ class DnsRebindingClusterTest {
         assertThat(status("n1", "/services", "registry.example.com", headers)).isEqualTo(200);
     }
 
-    /** Sends a GET with the given headers, which are separated by bars. Uses a socket, because the JDK's client does not set Host. */
     private static int status(String node, String path, String host, String headers) throws IOException {
         URI address = URI.create(cluster.nodes().http(node));
-        try (Socket socket = new Socket(address.getHost(), address.getPort())) {
+        return status(new Socket(address.getHost(), address.getPort()), path, host, headers);
+    }
+
+    /** Sends a GET with the given headers, which are separated by bars, and closes the socket. The JDK's client cannot set Host. */
+    static int status(Socket socket, String path, String host, String headers) throws IOException {
+        try (socket) {
             socket.setSoTimeout(60_000);
             String request = "GET " + path + " HTTP/1.1|Host: " + host + '|' + headers + "||";
             socket.getOutputStream().write(request.replace("|", "\r\n").getBytes(UTF_8));

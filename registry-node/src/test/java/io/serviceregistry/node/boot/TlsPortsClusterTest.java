@@ -120,6 +120,15 @@ class TlsPortsClusterTest {
         assertAcceptedOn(null, PortType.GRPC, PortType.HTTP);
     }
 
+    @ParameterizedTest
+    @CsvSource({"Accept-Language: en, 200", "Accept-Language: en|X-Forwarded-For: 192.0.2.7, 403"})
+    void aBrowserMayUseAnyNameUnlessOnlyItsProxyUsesTls(String headers, int status) throws Exception {
+        var socket = new TlsTestClient(null, authority).dialHttp1(port(PortType.HTTP));
+
+        assertThat(DnsRebindingClusterTest.status(socket, "/readyz", "registry.example.com", headers))
+                .isEqualTo(status);
+    }
+
     @Test
     void rejectsUntrustedAndExpiredCertificatesOnAllPorts() throws Exception {
         assertAcceptedOn(new TestCertificateAuthority().node("test", "n2"));

@@ -65,6 +65,10 @@ final class TlsTestClient {
         return socket;
     }
 
+    Socket dialHttp1(int port) throws IOException {
+        return context.getSocketFactory().createSocket("127.0.0.1", port);
+    }
+
     static boolean isPlaintextAccepted(int port) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return completesHandshake(socket);
