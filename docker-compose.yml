@@ -1,4 +1,4 @@
-# Runs the registry in containers on one machine. See docs/operations/deploy.md.
+# Runs a disposable registry in containers on one machine. See docs/operations/deploy.md.
 #
 #   docker compose up --build                                           three nodes: 127.0.0.1:7401, 7402, 7403
 #   docker compose --env-file cluster-config/docker/five.env up --build  five nodes, as a separate project
@@ -57,13 +57,18 @@ x-read-replica: &read-replica
   tmpfs: [/tmp, "/var/lib/registry:uid=10001,gid=10001,mode=700"]
   volumes: ["./cluster-config/docker/${CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro,z"]
 
-x-environment: &environment
-  # Lets `docker compose exec n1 registryctl cluster status` find the nodes.
+# Lets registryctl find the nodes, as in `docker compose exec n1 registryctl cluster status`.
+x-addresses: &addresses
   REGISTRY_ADDRESSES: n1:7401,n2:7402,n3:7403
+
+x-environment: &environment
+  <<: *addresses
+  # No TLS and no access control, because the ports are published only on 127.0.0.1. secure.env enables both.
+  REGISTRY_INSECURE: "true"
+  # The cluster is disposable: if all volumes are empty, the nodes create a new one.
+  REGISTRY_MEMBERSHIP_ALLOW_BOOTSTRAP: "true"
   # A node that returns with an empty volume is replaced while a majority of the nodes runs.
   REGISTRY_MEMBERSHIP_AUTO_REPLACE: "true"
-  # Set it to false after the first start, so that empty volumes cannot create a second cluster.
-  REGISTRY_MEMBERSHIP_ALLOW_BOOTSTRAP: "${REGISTRY_ALLOW_BOOTSTRAP:-true}"
   # Set it to false before an upgrade, so that you can roll back until `registryctl upgrade finalize`.
   REGISTRY_UPGRADE_AUTO_FINALIZE: "${REGISTRY_UPGRADE_AUTO_FINALIZE:-true}"
   # For the profile mesh. A profile cannot change the settings of the nodes.
@@ -91,7 +96,7 @@ x-registryctl: &registryctl
   image: service-registry:${IMAGE_TAG:-local}
   profiles: [mesh]
   mem_limit: 256m
-  environment: *environment
+  environment: *addresses
   healthcheck: { disable: true }
   depends_on: *healthy-nodes
 
@@ -232,7 +237,7 @@ services:
     init: true
     mem_limit: 256m
     pids_limit: 1024
-    environment: *environment
+    environment: *addresses
     volumes: ["./cluster-config/agent/nginx.yaml:/etc/registry/agent/nginx.yaml:ro,z"]
     # The agent stops before these services, so that it has time to drain.
     depends_on: [nginx, n1, n2, n3]

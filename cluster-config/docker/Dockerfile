@@ -67,7 +67,7 @@ RUN mkdir -p -m 700 /var/lib/registry && chown 10001:10001 /var/lib/registry \
 USER 10001:10001
 # The node writes only to this volume and /tmp, so the root file system may be read-only.
 VOLUME /var/lib/registry
-EXPOSE 7401 7501 7601 7701
+EXPOSE 7401 7501
 HEALTHCHECK --interval=5s --timeout=3s --start-period=60s --retries=3 CMD ["/opt/registry/bin/ready"]
 # The launcher execs Java as PID 1, so the JVM receives SIGTERM and its exit code is the container's.
 ENTRYPOINT ["/opt/registry/registry-node/bin/registry-node", "--config"]

@@ -5,6 +5,7 @@ x-node: &node
   depends_on: &after-secrets
     secrets: { condition: service_completed_successfully }
   environment:
+    REGISTRY_INSECURE: "false"
     REGISTRY_TLS_MODE: required
     REGISTRY_TLS_CERT: /run/registry/node.pem
     REGISTRY_TLS_KEY: /run/registry/node.key

@@ -1,11 +1,15 @@
-# The image's default configuration: a single node for evaluation, without fault tolerance.
+# The image's default configuration: a single, disposable node for evaluation. It needs REGISTRY_INSECURE=true.
 # ../node.yaml explains every key; three.yaml is a cluster.
 cluster:
   id: single
   members:
-    - { id: n1, grpc: "127.0.0.1:7401", http: "127.0.0.1:7501", peer: "127.0.0.1:7701", raft: "127.0.0.1:7601" }
+    - { id: n1, host: 127.0.0.1 }
 
 node:
   id: n1
   data-dir: /var/lib/registry/data
+  # For the client ports. The Raft and peer ports stay on loopback.
   bind-host: 0.0.0.0
+
+membership:
+  allow-bootstrap: true

@@ -33,8 +33,7 @@ class ComposeFileTest {
 
         assertThat(members).hasSize(cluster.equals("three") ? 3 : 5).allSatisfy(member -> {
             Map<String, Object> container = section(section(compose, "services"), member.id());
-            NodeConfig node = DeploymentFiles.config(
-                    yaml, String.valueOf(section(container, "environment").get("REGISTRY_NODE_ID")));
+            NodeConfig node = NodeConfigLoader.parse(yaml, environment(container));
             HostPort http = member.http().orElseThrow();
 
             assertThat(node.self()).isEqualTo(member);
@@ -55,6 +54,8 @@ class ComposeFileTest {
                                     .plusSeconds(4)
                                     .toSeconds() + "s");
             assertThat(node.node().bindHost()).isEqualTo("0.0.0.0");
+            assertThat(environment(container)).containsEntry("REGISTRY_INSECURE", "true");
+            assertThat(node.membership().allowBootstrap()).isTrue();
         });
     }
 
@@ -80,10 +81,8 @@ class ComposeFileTest {
     @ValueSource(strings = {"r1", "r2"})
     void aReadReplicaPublishesItsPortsAndHasNoVolume(String id) {
         Map<String, Object> container = section(section(compose, "services"), id);
-        Map<String, String> environment = new HashMap<>();
-        section(container, "environment").forEach((name, value) -> environment.put(name, value.toString()));
-        environment.keySet().removeIf(name -> !name.startsWith("REGISTRY_NODE_"));
-        NodeConfig node = NodeConfigLoader.parse(DeploymentFiles.text("cluster-config/docker/three.yaml"), environment);
+        NodeConfig node = NodeConfigLoader.parse(
+                DeploymentFiles.text("cluster-config/docker/three.yaml"), environment(container));
         int http = node.self().http().orElseThrow().port();
 
         assertThat(node.self().id()).isEqualTo("replica:" + id);
@@ -135,9 +134,10 @@ class ComposeFileTest {
         NodeConfig node = DeploymentFiles.config(DeploymentFiles.text("cluster-config/docker/single.yaml"), "n1");
 
         assertThat(node.cluster().members()).containsExactly(node.self());
+        assertThat(node.membership().allowBootstrap()).isTrue();
         assertThat(node.node().dataDir().getParent()).isEqualTo(Path.of("/var/lib/registry"));
         assertThat(DeploymentFiles.text("cluster-config/docker/Dockerfile"))
-                .contains("VOLUME /var/lib/registry\n", "EXPOSE 7401 7501 7601 7701\n");
+                .contains("VOLUME /var/lib/registry\n", "EXPOSE 7401 7501\n");
     }
 
     @Test
@@ -149,10 +149,11 @@ class ComposeFileTest {
     @ValueSource(strings = {"n1", "n2", "n3", "n4", "n5"})
     void aSecureNodeRequiresAuthAndTlsAndMountsOnlyItsOwnKey(String id) {
         Map<String, Object> services = section(secure, "services");
-        Map<String, String> environment = new HashMap<>(Map.of("REGISTRY_NODE_ID", id));
-        section(section(services, id), "environment").forEach((name, value) -> environment.put(name, value.toString()));
+        Map<String, String> environment = environment(section(section(compose, "services"), id));
+        environment.putAll(environment(section(services, id)));
         NodeConfig node = NodeConfigLoader.parse(DeploymentFiles.text("cluster-config/docker/five.yaml"), environment);
 
+        assertThat(environment).containsEntry("REGISTRY_INSECURE", "false");
         assertThat(DeploymentFiles.secretFiles(node))
                 .extracting(Path::getParent)
                 .containsOnly(Path.of("/run/registry"));
@@ -195,6 +196,15 @@ class ComposeFileTest {
     /** Parses a YAML file with SnakeYAML, because Jackson does not support merge keys. */
     private static Map<String, Object> read(String file) {
         return new Yaml(new SafeConstructor(new LoaderOptions())).load(DeploymentFiles.text(file));
+    }
+
+    /** Returns the variables of a container, with the defaults of those that the user may set. */
+    private static Map<String, String> environment(Map<String, Object> container) {
+        Map<String, String> environment = new HashMap<>();
+        section(container, "environment")
+                .forEach(
+                        (name, value) -> environment.put(name, value.toString().replaceAll("\\$\\{\\w+:-(.*)}", "$1")));
+        return environment;
     }
 
     private static boolean isInThreeNodeCluster(ClusterMember member) {
