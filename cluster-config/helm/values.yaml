@@ -1,4 +1,4 @@
-# The values of the chart, with their defaults. See "Kubernetes with Helm" in docs/operations/deploy.md.
+# The values of the chart, with their defaults. See "Kubernetes" in docs/operations/deploy.md.
 
 # The number of nodes: 3 or 5. To change it in a running cluster, follow "Change the number of nodes" in the guide.
 nodes: 3
@@ -36,12 +36,17 @@ extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
 
+# Allows a cluster without TLS or without access control, and turns both off unless you set them below.
+# Anyone who can reach such a cluster can read and change its data.
+insecure: false
+
 tls:
-  # "off" or "required". A running cluster must go through "accept" and "prefer", one upgrade for each step.
-  mode: "off"
+  # "required" or "off". A running cluster must go through "accept" and "prefer", one upgrade for each step.
+  # Default: "required", or "off" with insecure.
+  mode: ""
   # Without cert-manager: the existing Secret of each node, in order. Default: the node ids.
   secretNames: []
-  # The keys in those Secrets. The defaults are the file names that `registryctl certs init` writes.
+  # The keys in those Secrets. The defaults are the file names that `registryctl cluster init` writes.
   secretKeys: { cert: node.pem, key: node.key, ca: ca.pem }
   # An existing Secret with the trusted root certificates. Default: the CA in each node's Secret.
   caSecret: { name: "", key: ca.pem }
@@ -60,9 +65,10 @@ tls:
     ipAddresses: []
 
 accessControl:
-  # Enforces access control (auth.mode: closed). Requires operatorsSecret.
-  enabled: false
-  # An existing Secret with the key "operators": the file of token hashes that `registryctl token new` writes.
+  # Enforces access control (auth.mode: closed). Default: true, or false with insecure.
+  enabled: null
+  # An existing Secret with the key "operators": the file with the hashes of the operator tokens. Required with cert-manager.
+  # Default: the first node's Secret if access control is enabled, and otherwise none.
   operatorsSecret: ""
 
 # The volume of each node. Use a local disk or a dedicated block device. The claims outlive the release.

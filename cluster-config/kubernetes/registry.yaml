@@ -1,7 +1,8 @@
-# A three-node registry: kubectl apply -f cluster-config/kubernetes/registry.yaml
+# A three-node registry with TLS and access control: kubectl apply -f cluster-config/kubernetes/registry.yaml
 #
 # First push the image (cluster-config/docker/Dockerfile) to a container registry, and set its name in the StatefulSet.
-# Scaling the StatefulSet does not change the membership: add and remove members with registryctl. See docs/operations/deploy.md.
+# The pods start when their Secrets exist, and become ready after "registryctl cluster bootstrap". See docs/operations/deploy.md.
+# Scaling the StatefulSet does not change the membership: add and remove members with registryctl.
 #
 # Generated from cluster-config/helm by .ci/helm/generate-manifests.
 apiVersion: v1
@@ -67,8 +68,8 @@ spec:
   publishNotReadyAddresses: true
   selector: { app.kubernetes.io/name: service-registry }
   ports:
-    - { name: grpc, port: 7401, targetPort: grpc, appProtocol: kubernetes.io/h2c }
-    - { name: http, port: 7501, targetPort: http }
+    - { name: grpc, port: 7401, targetPort: grpc, appProtocol: https }
+    - { name: http, port: 7501, targetPort: http, appProtocol: https }
     - { name: raft, port: 7601, targetPort: raft, appProtocol: tcp }
     - { name: peer, port: 7701, targetPort: peer, appProtocol: tcp }
 ---
@@ -83,8 +84,8 @@ metadata:
 spec:
   selector: { app.kubernetes.io/name: service-registry }
   ports:
-    - { name: grpc, port: 7401, targetPort: grpc, appProtocol: kubernetes.io/h2c }
-    - { name: http, port: 7501, targetPort: http }
+    - { name: grpc, port: 7401, targetPort: grpc, appProtocol: https }
+    - { name: http, port: 7501, targetPort: http, appProtocol: https }
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -115,6 +116,7 @@ spec:
         linkerd.io/inject: disabled
         prometheus.io/path: /metrics
         prometheus.io/port: "7501"
+        prometheus.io/scheme: https
         prometheus.io/scrape: "true"
     spec:
       automountServiceAccountToken: false
@@ -147,17 +149,20 @@ spec:
         - name: node
           image: service-registry:2.0.0-SNAPSHOT
           args: [/etc/registry/node.yaml]
-          envFrom:
-            # Exists once the cluster has been bootstrapped, and forbids another bootstrap. See docs/operations/deploy.md.
-            - configMapRef: { name: registry-bootstrapped, optional: true }
           env:
             - name: REGISTRY_NODE_ID
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             # Without a quorum, the Service has no endpoints. The pod checks that before it makes its clients reconnect.
             - { name: REGISTRY_NODE_BALANCER_ADDRESS, value: "registry.service-registry.svc:7501" }
-            # For registryctl: kubectl exec -n service-registry registry-0 -- registryctl cluster status
-            - name: REGISTRY_ADDRESSES
-              value: "registry-0.registry-nodes:7401,registry-1.registry-nodes:7401,registry-2.registry-nodes:7401"
+            - { name: REGISTRY_TLS_MODE, value: required }
+            - { name: REGISTRY_TLS_CERT, value: /run/registry/$(REGISTRY_NODE_ID)/node.pem }
+            - { name: REGISTRY_TLS_KEY, value: /run/registry/$(REGISTRY_NODE_ID)/node.key }
+            - { name: REGISTRY_TLS_CA, value: /run/registry/$(REGISTRY_NODE_ID)/ca.pem }
+            - { name: REGISTRY_AUTH_MODE, value: closed }
+            - { name: REGISTRY_AUTH_OPERATORS, value: /run/registry/operators }
+            # For registryctl. The address is a name in the node's certificate. No operator token is stored in the cluster.
+            - { name: REGISTRY_CA, value: /run/registry/$(REGISTRY_NODE_ID)/ca.pem }
+            - { name: REGISTRY_ADDRESSES, value: "$(REGISTRY_NODE_ID).registry-nodes.service-registry.svc:7401" }
           ports:
             - { name: grpc, containerPort: 7401 }
             - { name: http, containerPort: 7501 }
@@ -169,18 +174,18 @@ spec:
             preStop: { exec: { command: [sleep, "5"] } }
           # /livez responds before the node replays its log, so this only needs to cover JVM startup on a busy machine.
           startupProbe:
-            httpGet: { path: /livez, port: http }
+            httpGet: { path: /livez, port: http, scheme: HTTPS }
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 60
           # Fails only if the node hangs. A node that is waiting for a majority must not be restarted.
           livenessProbe:
-            httpGet: { path: /livez, port: http }
+            httpGet: { path: /livez, port: http, scheme: HTTPS }
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: { path: /readyz, port: http }
+            httpGet: { path: /readyz, port: http, scheme: HTTPS }
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2
@@ -196,10 +201,40 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
           volumeMounts:
+            # No subPath, because such mounts never receive updated secrets. The drawback is that the pods can read each
+            # other's keys.
+            - { name: secrets, mountPath: /run/registry, readOnly: true }
             - { name: data, mountPath: /var/lib/registry }
             - { name: config, mountPath: /etc/registry, readOnly: true }
             - { name: tmp, mountPath: /tmp }
       volumes:
+        - name: secrets
+          projected:
+            # 0440: the files belong to root and to the pod's fsGroup.
+            defaultMode: 288
+            sources:
+              - secret:
+                  name: "registry-0"
+                  items:
+                    - { key: operators, path: operators }
+              - secret:
+                  name: "registry-0"
+                  items:
+                    - { key: "node.pem", path: registry-0/node.pem }
+                    - { key: "node.key", path: registry-0/node.key }
+                    - { key: "ca.pem", path: registry-0/ca.pem }
+              - secret:
+                  name: "registry-1"
+                  items:
+                    - { key: "node.pem", path: registry-1/node.pem }
+                    - { key: "node.key", path: registry-1/node.key }
+                    - { key: "ca.pem", path: registry-1/ca.pem }
+              - secret:
+                  name: "registry-2"
+                  items:
+                    - { key: "node.pem", path: registry-2/node.pem }
+                    - { key: "node.key", path: registry-2/node.key }
+                    - { key: "ca.pem", path: registry-2/ca.pem }
         - name: config
           configMap: { name: registry }
         - name: tmp

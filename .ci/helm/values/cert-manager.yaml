@@ -1,10 +1,10 @@
 # Certificates from the chart's own CA, and the optional APIs.
 tls:
-  mode: required
   certManager: { enabled: true }
-serviceMonitor: { enabled: true }
+accessControl: { operatorsSecret: operators }
+serviceMonitor: { enabled: true, tokenSecret: prometheus }
 readReplicas: { count: 1 }
-bridge: { enabled: true }
+bridge: { enabled: true, tokenSecret: bridge }
 backup: { enabled: true, interval: 1s }
 config:
   kv: { enabled: true }

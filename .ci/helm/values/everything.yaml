@@ -14,6 +14,7 @@ config:
 extraEnv: [{ name: JDK_JAVA_OPTIONS, value: -Xmx1g }]
 extraVolumes: [{ name: audit, emptyDir: {} }]
 extraVolumeMounts: [{ name: audit, mountPath: /var/log/registry }]
+insecure: true
 tls:
   mode: prefer
   caSecret: { name: roots }

@@ -79,10 +79,7 @@ skipped by `helm template`, by a client-side dry run and by `helm rollback`.
   {{- end }}
 {{- end }}
 {{- range $running }}
-  {{- $liveMode := dig "tls" "mode" "" $.config | default "off" }}
-  {{- range (last .).containers }}{{ range .env }}
-    {{- if eq .name "REGISTRY_TLS_MODE" }}{{ $liveMode = .value }}{{ end }}
-  {{- end }}{{ end }}
+  {{- $liveMode := include "registry.liveMode" (list "tls" (last .) $.config) | default "off" }}
   {{- $from := get $steps $liveMode | int }}
   {{- $distance := sub (get $steps $mode) $from }}
   {{- if or (gt $distance 1) (lt $distance -1) }}
@@ -90,6 +87,16 @@ skipped by `helm template`, by a client-side dry run and by `helm rollback`.
     {{- fail (printf "tls.mode: %s has the mode %s, and cannot communicate with a node in the mode %s. Upgrade to tls.mode=%s first, and wait until all pods have restarted." (first .) $liveMode $mode $next) }}
   {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* The setting tls.mode or auth.mode of an existing pod, or empty. Takes a list: the section, the pod's spec and its node.yaml. */}}
+{{- define "registry.liveMode" -}}
+{{- $variable := print "REGISTRY_" (first . | upper) "_MODE" }}
+{{- $mode := dig (first .) "mode" "" (last .) | default "" }}
+{{- range (index . 1).containers }}{{ range .env }}
+  {{- if eq .name $variable }}{{ $mode = .value }}{{ end }}
+{{- end }}{{ end }}
+{{- $mode }}
 {{- end }}
 
 {{/* The API server would reject this change too, but only after Helm has updated the ConfigMap that restarting nodes read. */}}

@@ -20,9 +20,9 @@
   {{- if and (include "registry.hasTls" $) (not (regexMatch "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$" (include "registry.clusterId" $))) }}
     {{- fail "clusterId: with TLS, the id is the host of a spiffe:// URI. Use lower-case letters, digits, dots and dashes." }}
   {{- end }}
-  {{- if .accessControl.enabled }}
-    {{- if not .accessControl.operatorsSecret }}
-      {{- fail "accessControl.operatorsSecret: required with access control, because only an operator can create the first grant" }}
+  {{- if include "registry.hasAccessControl" $ }}
+    {{- if not (include "registry.operatorsSecret" $) }}
+      {{- fail "accessControl.operatorsSecret: required with cert-manager or without TLS, because only an operator can create the first grant. Name a Secret with the key \"operators\", the file that `registryctl token new` writes." }}
     {{- end }}
     {{- range list "serviceMonitor" "bridge" }}
       {{- $client := get $.Values . }}
@@ -74,8 +74,10 @@
   "tls.mode" "Set tls.mode instead" "tls.cert" "Set tls.secretNames instead" "tls.key" "Set tls.secretNames instead"
   "tls.ca" "Set tls.caSecret instead" "auth.mode" "Set accessControl.enabled instead"
   "auth.operators" "Set accessControl.operatorsSecret instead" "backup.dir" "Set backup.enabled instead"
-  "backup.interval" "Set backup.interval instead" "backup.keep" "Set backup.keep instead" }}
+  "backup.interval" "Set backup.interval instead" "backup.keep" "Set backup.keep instead"
+  "insecure" "Set the value insecure instead" }}
 {{- range $section, $settings := .Values.config }}
+  {{- with get $managed $section }}{{ fail (printf "config.%s: the chart manages this setting. %s." $section .) }}{{ end }}
   {{- if not (kindIs "map" ($settings | default dict)) }}
     {{- fail (printf "config.%s: expected a section of settings. Nest them as in node.yaml, such as config: {kv: {enabled: true}}." $section) }}
   {{- end }}

@@ -1,24 +1,5 @@
 {{/* The parts of a node's pod that several templates share. Each template takes the context of registry.pod. */}}
 
-{{/* YAML reads an unquoted off as false. */}}
-{{- define "registry.tlsMode" -}}
-{{ .Values.tls.mode | default "off" }}
-{{- end }}
-
-{{/* Not empty if the nodes have certificates. */}}
-{{- define "registry.hasTls" -}}
-{{ if ne (include "registry.tlsMode" .) "off" }}true{{ end }}
-{{- end }}
-
-{{/* Not empty if clients use TLS. They switch at "prefer", because while the nodes restart into "accept" some are still "off". */}}
-{{- define "registry.clientTls" -}}
-{{ if has .Values.tls.mode (list "prefer" "required") }}true{{ end }}
-{{- end }}
-
-{{- define "registry.hasSecrets" -}}
-{{ if or (include "registry.hasTls" .) .Values.accessControl.operatorsSecret }}true{{ end }}
-{{- end }}
-
 {{/* A YAML list with the Secret of each voter, or only that of the replicas: its name, and its keys cert, key and ca. */}}
 {{- define "registry.tlsSecrets" -}}
 {{- if .isReplica }}
@@ -90,16 +71,19 @@
 - { name: REGISTRY_REPLICAS_MIN_READY, value: {{ include "registry.replicas.minReady" . | quote }} }
 {{- end }}
 {{- if include "registry.hasTls" . }}
-- { name: REGISTRY_TLS_MODE, value: {{ .Values.tls.mode }} }
+- { name: REGISTRY_TLS_MODE, value: {{ include "registry.tlsMode" . }} }
 - { name: REGISTRY_TLS_CERT, value: {{ $directory }}/node.pem }
 - { name: REGISTRY_TLS_KEY, value: {{ $directory }}/node.key }
 - { name: REGISTRY_TLS_CA, value: {{ $ca }} }
 {{- end }}
-{{- if .Values.accessControl.enabled }}
+{{- if include "registry.hasAccessControl" . }}
 - { name: REGISTRY_AUTH_MODE, value: closed }
 {{- end }}
-{{- if .Values.accessControl.operatorsSecret }}
+{{- if include "registry.operatorsSecret" . }}
 - { name: REGISTRY_AUTH_OPERATORS, value: /run/registry/operators }
+{{- end }}
+{{- if not (include "registry.isSecure" .) }}
+- { name: REGISTRY_INSECURE, value: "true" }
 {{- end }}
 {{- if .isReplica }}
 # For registryctl.
@@ -130,7 +114,7 @@
     # 0440: the files belong to root and to the pod's fsGroup.
     defaultMode: 288
     sources:
-      {{- with .Values.accessControl.operatorsSecret }}
+      {{- with include "registry.operatorsSecret" . }}
       - secret:
           name: {{ quote . }}
           items:

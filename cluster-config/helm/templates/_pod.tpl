@@ -69,11 +69,6 @@ spec:
       {{- include "registry.replicas.tlsCommand" . | nindent 6 }}
       {{- end }}
       args: [/etc/registry/node.yaml]
-      {{- if not .isReplica }}
-      envFrom:
-        # Exists once the cluster has been bootstrapped, and forbids another bootstrap. See docs/operations/deploy.md.
-        - configMapRef: { name: {{ include "registry.name" . }}-bootstrapped, optional: true }
-      {{- end }}
       env:
         {{- include "registry.env" . | nindent 8 }}
         {{- with .Values.extraEnv }}{{ toYaml . | nindent 8 }}{{ end }}

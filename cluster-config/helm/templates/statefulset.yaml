@@ -1,3 +1,4 @@
+{{- include "registry.checkSecurity" . }}
 {{- include "registry.checkValues" . }}
 {{- include "registry.checkUpgrade" . }}
 {{- $name := include "registry.name" . }}

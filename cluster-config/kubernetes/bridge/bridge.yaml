@@ -76,6 +76,8 @@ spec:
           env:
             - name: REGISTRY_ADDRESSES
               value: "registry-0.registry-nodes.service-registry.svc:7401,registry-1.registry-nodes.service-registry.svc:7401,registry-2.registry-nodes.service-registry.svc:7401"
+            - { name: REGISTRY_CA, value: /run/registry/ca.pem }
+            - { name: REGISTRY_TOKEN_FILE, value: /run/registry/token }
             - { name: JDK_JAVA_OPTIONS, value: "-XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError" }
           ports:
             - { name: health, containerPort: 8080 }
@@ -106,6 +108,20 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: tmp, mountPath: /tmp }
+            - { name: secrets, mountPath: /run/registry, readOnly: true }
       volumes:
         - name: tmp
           emptyDir: { medium: Memory, sizeLimit: 16Mi }
+        - name: secrets
+          projected:
+            # 0440: the files belong to root and to the pod's fsGroup.
+            defaultMode: 288
+            sources:
+              - secret:
+                  name: "registry-0"
+                  items:
+                    - { key: "ca.pem", path: ca.pem }
+              - secret:
+                  name: "bridge-token"
+                  items:
+                    - { key: token, path: token }

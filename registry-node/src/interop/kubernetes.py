@@ -64,7 +64,8 @@ class Trial:
     def permit_export(self, *options: str) -> None:
         chart = ("registry", CHECKOUT / "cluster-config/helm", "--namespace=service-registry", "--kube-version=1.34.0")
         only_rules = ("--show-only=templates/bridge-rbac.yaml", f"--set=bridge.enabled=true,{EXPORT_VALUES}")
-        Path("rbac.yaml").write_text(run("helm", "template", *chart, *only_rules, *options))
+        token = "--set=bridge.tokenSecret=bridge-token"
+        Path("rbac.yaml").write_text(run("helm", "template", *chart, *only_rules, token, *options))
         run("kubectl", "apply", "--filename=rbac.yaml")
 
     def issue_token(self, namespace: str, account: str, audiences: list[str]) -> str:

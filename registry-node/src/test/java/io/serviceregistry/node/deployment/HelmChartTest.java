@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the parts of the Helm chart that can be checked without Helm. {@code .ci/helm-chart} renders and installs the chart. */
 class HelmChartTest {
     @ParameterizedTest
-    @ValueSource(strings = {"registry.yaml", "bridge/bridge.yaml", "secure/bridge/bridge.yaml"})
+    @ValueSource(strings = {"registry.yaml", "bridge/bridge.yaml"})
     void theManifestsUseTheImageOfTheChart(String manifest) throws IOException {
         String version =
                 yaml("cluster-config/helm/Chart.yaml").path("appVersion").asText();

@@ -36,7 +36,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -55,15 +54,13 @@ class KubernetesManifestsTest {
 
     private final Map<String, HasMetadata> manifests =
             read(DeploymentFiles.text("cluster-config/kubernetes/registry.yaml"));
-    private final Map<String, HasMetadata> patches =
-            read(DeploymentFiles.text("cluster-config/kubernetes/secure/patch.yaml"));
     private final StatefulSet set = manifest("StatefulSet/registry", StatefulSet.class);
     private final PodSpec pod = set.getSpec().getTemplate().getSpec();
     private final Container container = pod.getContainers().get(0);
     private final String nodeYaml =
             manifest("ConfigMap/registry", ConfigMap.class).getData().get("node.yaml");
     private final List<NodeConfig> nodes = IntStream.range(0, set.getSpec().getReplicas())
-            .mapToObj(i -> DeploymentFiles.config(nodeYaml, set.getMetadata().getName() + "-" + i))
+            .mapToObj(i -> node(set.getMetadata().getName() + "-" + i))
             .toList();
 
     @Test
@@ -234,22 +231,22 @@ class KubernetesManifestsTest {
     }
 
     @Test
-    void theOverlayPatchesExistingResourcesAndProbesOverHttps() {
-        Container patched = securePod().getContainers().get(0);
-
-        assertThat(DeploymentFiles.text("cluster-config/kubernetes/kustomization.yaml"))
-                .contains("[registry.yaml]", "path: secure/patch.yaml");
-        assertThat(manifests.keySet()).containsAll(patches.keySet());
-        assertThat(patched.getName()).isEqualTo(container.getName());
-        assertThat(List.of(patched.getReadinessProbe(), patched.getLivenessProbe(), patched.getStartupProbe()))
+    void theProbesUseHttps() {
+        assertThat(List.of(container.getReadinessProbe(), container.getLivenessProbe(), container.getStartupProbe()))
                 .extracting(probe -> probe.getHttpGet().getScheme())
                 .containsOnly("HTTPS");
     }
 
     @Test
-    void theOverlayMountsSecretsSoThatRotationsPropagate() {
-        VolumeMount mount = securePod().getContainers().get(0).getVolumeMounts().get(0);
-        Volume volume = securePod().getVolumes().get(0);
+    void podsWithEmptyVolumesDoNotCreateACluster() {
+        assertThat(container.getEnvFrom()).isEmpty();
+        assertThat(nodes).noneMatch(node -> node.membership().allowBootstrap());
+    }
+
+    @Test
+    void secretsAreMountedSoThatRotationsPropagate() {
+        VolumeMount mount = container.getVolumeMounts().get(0);
+        Volume volume = pod.getVolumes().get(0);
         Map<Path, String> files = new HashMap<>();
         for (VolumeProjection source : volume.getProjected().getSources()) {
             for (KeyToPath item : source.getSecret().getItems()) {
@@ -266,14 +263,14 @@ class KubernetesManifestsTest {
         assertThat(pod.getSecurityContext().getFsGroup()).isNotNull();
         assertThat(nodes)
                 .extracting(node -> node.self().id())
-                .allSatisfy(id -> assertThat(DeploymentFiles.secretFiles(secureNode(id)))
+                .allSatisfy(id -> assertThat(DeploymentFiles.secretFiles(node(id)))
                         .map(files::get)
-                        .containsExactly(id + " node.pem", id + " node.key", id + " ca.pem", "operators operators"));
+                        .containsExactly(id + " node.pem", id + " node.key", id + " ca.pem", "registry-0 operators"));
     }
 
-    /** Returns a node's configuration with the secure overlay, with environment variables expanded as the kubelet expands them. */
-    private NodeConfig secureNode(String id) {
-        List<EnvVar> variables = securePod().getContainers().get(0).getEnv();
+    /** Returns a node's configuration, with environment variables expanded as the kubelet expands them. */
+    private NodeConfig node(String id) {
+        List<EnvVar> variables = container.getEnv();
         assertThat(variables).startsWith(variable("REGISTRY_NODE_ID"));
         return NodeConfigLoader.parse(
                 nodeYaml,
@@ -283,13 +280,6 @@ class KubernetesManifestsTest {
                                 each -> each.getValue() == null
                                         ? id
                                         : each.getValue().replace("$(REGISTRY_NODE_ID)", id))));
-    }
-
-    private PodSpec securePod() {
-        return ((StatefulSet) Objects.requireNonNull(patches.get("StatefulSet/registry")))
-                .getSpec()
-                .getTemplate()
-                .getSpec();
     }
 
     private Map<String, Integer> ports(String service) {
