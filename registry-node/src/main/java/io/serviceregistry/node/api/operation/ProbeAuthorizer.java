@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.serviceregistry.checks.ProbeHostResolver;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.request.AdmittedRequest;
-import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.access.Permissions;
@@ -65,11 +64,11 @@ public final class ProbeAuthorizer {
 
     /** Returns true if the caller would change the confinement of no stored probe by registering the instance again. */
     public static boolean keepsConfinement(
-            InstanceSpec stored, ApiCaller caller, Permissions permissions, AccessScope scope) {
+            InstanceSpec stored, String callerAddress, Permissions permissions, AccessScope scope) {
         return probes(stored.checks())
                 .filter(probe -> !probe.confinedTo().isEmpty())
                 .allMatch(probe -> !permissions.allows(RequiredPermission.of(AccessVerb.OPERATE, scope))
-                        && ProbeHostResolver.parseAddress(caller.address())
+                        && ProbeHostResolver.parseAddress(callerAddress)
                                 .map(own -> probe.confinedTo().contains(format(own)))
                                 .orElse(true));
     }

@@ -247,7 +247,7 @@ record ConsulNodeHandler(
                 .map(found -> ConsulRegistration.of(found.record()).equals(sorted(node))
                         && ProbeAuthorizer.keepsConfinement(
                                 found.record().spec(),
-                                call.caller(),
+                                call.caller().address(),
                                 authorized.readView().permissions(),
                                 authorized.nodePermission(name).scope()))
                 .orElse(isEmpty(node));

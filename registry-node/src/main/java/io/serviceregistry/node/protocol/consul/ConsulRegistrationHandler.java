@@ -254,7 +254,7 @@ public record ConsulRegistrationHandler(
             return stored != null
                             && ProbeAuthorizer.keepsConfinement(
                                     stored.spec(),
-                                    call.caller(),
+                                    call.caller().address(),
                                     authorized.readView().permissions(),
                                     AccessScope.of(stored.key().service()))
                             && RepeatedRegistration.changesNothing(
