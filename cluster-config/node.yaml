@@ -356,7 +356,7 @@ eureka:
   port: 0  # 0 to 65535
   # The only namespace that Eureka clients see.
   namespace: default
-  # The URLs of all servers of a Eureka cluster to replicate with, such as `http://user:password@eureka-1:8761/eureka`.
+  # The URLs of all servers of a Eureka cluster to replicate with, such as `https://user:password@eureka-1:8761/eureka`.
   # Must be the same on every node.
   peers: ""
 
@@ -371,7 +371,7 @@ consul:
   port: 0  # 0 to 65535
   # The only namespace that Consul clients see.
   namespace: default
-  # The URL of a Consul agent to synchronize the catalog with, such as `http://:TOKEN@consul-1:8500`. The value must be
+  # The URL of a Consul agent to synchronize the catalog with, such as `https://:TOKEN@consul-1:8500`. The value must be
   # the same on every node. Unless `kv.enabled` is set, requests for KV, sessions and events are forwarded to Consul
   # (docs/reference/consul-api.md#without-kvenabled). Read Migration (docs/guides/migrate.md#from-consul) before you set
   # this key.

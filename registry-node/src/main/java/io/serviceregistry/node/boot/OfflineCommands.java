@@ -51,13 +51,6 @@ record OfflineCommands(NodeConfig config, NodeArguments arguments) {
         }
         AuthServices.check(config, new SystemClock());
         Logger log = LoggerFactory.getLogger(Node.class);
-        if (config.audit()
-                .file()
-                .toAbsolutePath()
-                .normalize()
-                .equals(Path.of(arguments.config()).toAbsolutePath().normalize())) {
-            log.warn("audit.file is this configuration file, which the audit log would make unusable");
-        }
         new MachineCheck(config, Runtime.getRuntime().maxMemory(), log::warn).run();
         ListenerCheck listeners = ListenerCheck.of(config, tls);
         listeners.requireDistinct();

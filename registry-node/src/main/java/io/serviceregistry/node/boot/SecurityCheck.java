@@ -1,10 +1,15 @@
 package io.serviceregistry.node.boot;
 
+import io.serviceregistry.internal.CidrBlock;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.section.AuthConfig;
 import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.section.EurekaConfig;
 import io.serviceregistry.node.config.value.ConfigKeys;
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.config.value.ProxyProtocolSources;
+import io.serviceregistry.node.config.value.ServerUrl;
+import io.serviceregistry.node.config.value.TrustedProxies;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import java.util.ArrayList;
@@ -13,7 +18,7 @@ import java.util.Optional;
 
 /**
  * Rejects the start of a node that other machines can reach, or that has credentials, unless it requires TLS and enforces access control.
- * Neither protects without the other: without TLS, any program can use the peer and Raft ports.
+ * Neither protects without the other: without TLS, any program can use the peer and Raft ports. Also rejects settings that undo either.
  *
  * <p>The node does not switch the modes by itself, because one upgraded leader that enforces access control would lock out every client.
  */
@@ -22,6 +27,19 @@ final class SecurityCheck {
 
     /** Throws unless the node is secure, needs no security, or has {@code insecure} set. May block to resolve host names. */
     static void require(NodeConfig config) throws StartException {
+        if (!config.insecure()) {
+            requireModes(config);
+            requireListedProxies(TrustedProxies.KEY, config.proxies().networks());
+            requireListedProxies(
+                    ProxyProtocolSources.KEY,
+                    config.auth().proxyProtocolSources().networks());
+            requireEncryptedSecrets(
+                    ConsulConfig.BRIDGE, config.consul().bridge().stream().toList());
+            requireEncryptedSecrets(EurekaConfig.PEERS, config.eureka().peers());
+        }
+    }
+
+    private static void requireModes(NodeConfig config) throws StartException {
         List<String> missing = new ArrayList<>();
         if (config.tls().mode().acceptsPlaintext()) {
             missing.add("tls.mode: required");
@@ -29,7 +47,7 @@ final class SecurityCheck {
         if (!config.auth().enforced()) {
             missing.add(AuthConfig.MODE + ": closed");
         }
-        Optional<String> cause = missing.isEmpty() || config.insecure() ? Optional.empty() : findCause(config);
+        Optional<String> cause = missing.isEmpty() ? Optional.empty() : findCause(config);
         if (cause.isPresent()) {
             throw new StartException(
                     ExitCode.CONFIG,
@@ -39,6 +57,30 @@ final class SecurityCheck {
                             + ": true ("
                             + ConfigKeys.envVariable(NodeConfig.INSECURE)
                             + "=true), which lets anyone who can reach the node read and change all data.");
+        }
+    }
+
+    /** The caller's address decides its rate limits, its Consul node and the targets of its probes. */
+    private static void requireListedProxies(String key, List<CidrBlock> networks) throws StartException {
+        if (networks.stream().anyMatch(network -> network.prefixBits() == 0)) {
+            throw new StartException(
+                    ExitCode.CONFIG,
+                    key
+                            + " includes all addresses, so any caller could choose its own: list only the load balancers, or set "
+                            + NodeConfig.INSECURE + ": true");
+        }
+    }
+
+    private static void requireEncryptedSecrets(String key, List<ServerUrl> urls) throws StartException {
+        for (ServerUrl url : urls) {
+            if (!url.userInfo().isEmpty()
+                    && !url.https()
+                    && !HostPort.isLoopback(url.address().host())) {
+                throw new StartException(
+                        ExitCode.CONFIG,
+                        key + " would send its secret in plaintext to " + url
+                                + ": use https or a loopback address, or set " + NodeConfig.INSECURE + ": true");
+            }
         }
     }
 

@@ -41,6 +41,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The complete configuration of one node.
@@ -95,6 +96,9 @@ public record NodeConfig(
                     node.id(),
                     (isReplica ? "for a replica, none" : "one") + " of the cluster.members " + ids);
         }
+        Stream.of(tls.cert(), tls.key(), tls.ca(), tls.nodesCa(), auth.operators(), backup.dir())
+                .flatMap(Optional::stream)
+                .forEach(audit::requireOtherThan);
         boolean hasHttp = node.replica()
                 .or(() -> cluster.find(node.id()))
                 .flatMap(ClusterMember::http)
@@ -209,10 +213,6 @@ public record NodeConfig(
             warnings.add("cluster.members: " + voters + " members tolerate no more failures than " + (voters - 1)
                     + " would (recommended: 1, 3 or 5)");
         }
-        if (auth.proxyProtocolSources().networks().stream().anyMatch(network -> network.prefixBits() == 0)) {
-            warnings.add("auth.proxy-protocol-sources includes all addresses: a caller that reaches this node directly"
-                    + " can choose its address (list only the load balancers)");
-        }
         if (!eureka.protocol().enabled() && !eureka.peers().isEmpty()) {
             warnings.add(
                     "eureka.peers is set, but eureka.enabled is false: nothing is replicated (set eureka.enabled: true)");
@@ -220,10 +220,6 @@ public record NodeConfig(
         if (!consul.protocol().enabled() && consul.bridge().isPresent()) {
             warnings.add(
                     "consul.bridge is set, but consul.enabled is false: nothing is copied (set consul.enabled: true)");
-        }
-        if (consul.bridge().filter(url -> url.userInfo().contains("://")).isPresent()) {
-            warnings.add("consul.bridge seems to have several URLs, but accepts only one: all text before the last"
-                    + " host is sent as the token");
         }
         return warnings;
     }

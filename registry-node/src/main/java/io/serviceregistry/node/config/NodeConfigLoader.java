@@ -26,7 +26,9 @@ public final class NodeConfigLoader {
      */
     public static NodeConfig load(Path file, Map<String, String> environment) {
         try {
-            return parse(TextFileReader.read(file), environment);
+            NodeConfig config = parse(TextFileReader.read(file), environment);
+            config.audit().requireOtherThan(file);
+            return config;
         } catch (ConfigException e) {
             throw new ConfigException(e.key().orElse(null), file + ": " + e.getMessage());
         } catch (IOException e) {

@@ -4,16 +4,13 @@ import io.serviceregistry.internal.CidrBlock;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.LocalNodeConfig;
 import io.serviceregistry.node.config.section.CompatApiConfig;
-import io.serviceregistry.node.config.section.TlsConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.ServerUrl;
 import java.net.InetAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -34,7 +31,6 @@ final class SettingConflicts {
         found.checkAdvertisedAddresses();
         found.checkApiPorts();
         found.checkUpstreams();
-        found.checkAuditFile();
         found.checkLimits();
         return found.warnings;
     }
@@ -107,23 +103,6 @@ final class SettingConflicts {
                         && (canonical(upstream.host()).equals(canonical(own.host()))
                                 || (onAllInterfaces && HostPort.isLoopback(upstream.host()))))) {
             warnings.add(key + " names this node's own address " + own + " (expected: another server)");
-        }
-    }
-
-    private void checkAuditFile() {
-        TlsConfig tls = config.tls();
-        Path audit = config.audit().file().toAbsolutePath().normalize();
-        if (Stream.of(
-                        tls.cert(),
-                        tls.key(),
-                        tls.ca(),
-                        tls.nodesCa(),
-                        config.auth().operators(),
-                        config.backup().dir())
-                .flatMap(Optional::stream)
-                .anyMatch(path -> path.toAbsolutePath().normalize().equals(audit))) {
-            warnings.add(
-                    "audit.file is also the path of a TLS file, auth.operators or backup.dir, which the audit log would make unusable");
         }
     }
 

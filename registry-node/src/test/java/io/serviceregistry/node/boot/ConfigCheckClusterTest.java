@@ -30,11 +30,10 @@ class ConfigCheckClusterTest {
     void comparesTheSettingsWithEachOtherAndWithTheMachine() throws Exception {
         assertRejected("""
                 backup: {dir: '~/node.yaml/backups'}
-                audit: {file: '~/node.yaml'}
                 dns: {enabled: true, port: 8600}
                 consul: {enabled: true, port: 8600}
                 """, ExitCode.PORT_BUSY, "dns.port");
-        assertThat(new NodeProcessRunner(directory).output()).content().contains("WARN", "backup.dir", "audit.file");
+        assertThat(new NodeProcessRunner(directory).output()).content().contains("WARN", "backup.dir");
     }
 
     @Test
@@ -42,6 +41,8 @@ class ConfigCheckClusterTest {
     void namesAnUnusableFile() throws Exception {
         assertRejected(tls("drill"), ExitCode.CONFIG, "spiffe://drill/node/n1");
         assertRejected("auth: {operators: '~/missing'}", ExitCode.CONFIG, "auth.operators");
+        assertRejected("audit: {file: '~/node.yaml'}", ExitCode.CONFIG, "for nothing else");
+        assertRejected("audit: {file: '~/./ops'}\nauth: {operators: '~/ops'}", ExitCode.CONFIG, "for nothing else");
         assertRejected("audit: {file: '~/missing/audit.log'}", ExitCode.CONFIG, "audit.file");
     }
 

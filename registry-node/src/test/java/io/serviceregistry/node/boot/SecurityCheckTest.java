@@ -10,6 +10,7 @@ import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,30 @@ class SecurityCheckTest {
                 .hasMessageNotContaining("s3cret");
         assertThat(directory).isEmptyDirectory();
         assertPasses(config(host, yaml + "insecure: true", bind));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        trusted-proxies: [10.0.0.0/8, 0.0.0.0/0] |                                                          | auth.trusted-proxies includes all
+        proxy-protocol-sources: "::/0"           |                                                          | auth.proxy-protocol-sources includes all
+        trusted-proxies: 10.0.0.0/8              | consul: {enabled: true, bridge: "http://:s3cret@c:8500"} | plaintext to http://c:8500
+        trusted-proxies: 10.0.0.0/8              | eureka: {enabled: true, peers: "http://u:s3cret@e"}      | plaintext to http://e:80
+        """)
+    void aSecureNodeRejectsSettingsThatUndoItsSecurity(String auth, String more, String problem) {
+        String yaml = TLS + AUTH.replace("}", ", " + auth + '}') + (more == null ? "" : more) + '\n';
+        assertThatThrownBy(() -> SecurityCheck.require(config("192.0.2.1", yaml, Map.of())))
+                .hasMessageContaining(problem)
+                .hasMessageNotContaining("s3cret");
+        assertPasses(config("192.0.2.1", yaml + "insecure: true", Map.of()));
+    }
+
+    @Test
+    void aBridgeHasOneUrlWhoseTokenMayGoToLoopbackOrThroughTls() {
+        for (String url : List.of("http://:t@127.0.0.1:8500", "https://:t@c:8501")) {
+            assertPasses(config("192.0.2.1", TLS + AUTH + "consul: {enabled: true, bridge: '" + url + "'}", Map.of()));
+        }
+        assertThatThrownBy(() -> config("192.0.2.1", "consul: {bridge: 'https://:a@c,https://:b@d'}", Map.of()))
+                .hasMessage("consul.bridge has several URLs (expected: one)");
     }
 
     @Test

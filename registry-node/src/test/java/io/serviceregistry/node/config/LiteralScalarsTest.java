@@ -79,9 +79,7 @@ class LiteralScalarsTest {
             audit: {file: on}                                                  | audit.file: on is read as the name of a file
             audit: {file: /var/log/$HOSTNAME.log}                              | audit.file seems to contain a variable
             consul: {enabled: true, port: 1, bridge: "http://:${SECRET}@c"}    | consul.bridge seems to contain a variable
-            consul: {enabled: true, port: 1, bridge: "http://:a@c,http://:b@d"} | consul.bridge seems to have several URLs
             consul: {enabled: true, port: 1, namespace: !env NAMESPACE}        | consul.namespace: the YAML tag !env has no effect
-            auth: {proxy-protocol-sources: [10.0.0.0/8, 0.0.0.0/0]}            | can choose its address
             eureka: {peers: ["http://a"]}                                      | set eureka.enabled: true
             consul: {bridge: "http://a"}                                       | set consul.enabled: true
             dns: {port: 53, domain: [a, b]}                                    | dns.port, dns.domain: no effect without dns.enabled

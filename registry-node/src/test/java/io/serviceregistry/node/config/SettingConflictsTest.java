@@ -21,7 +21,6 @@ class SettingConflictsTest {
             192.0.2.1 | 192.0.2.2 | 0.0.0.0 | dns: {enabled: true, port: 53, recursors: 127.0.0.1} | dns.recursors
             127.0.0.1 | 127.0.0.1 | | consul: {enabled: true, bridge: "http://localhost:14"}     | consul.bridge
             a         | b         | | eureka: {enabled: true, peers: "http://A:14/eureka"}       | eureka.peers
-            a         | b         | | audit: {file: ./ops};auth: {operators: ops}                | audit.file
             a         | b         | | kv: {enabled: true};limits: {max-request-size: 64KB}       | kv.max-value-size
             a         | b         | | xds: {enabled: true};raft: {election-timeout-max: 20s}     | xds.max-staleness
             """)

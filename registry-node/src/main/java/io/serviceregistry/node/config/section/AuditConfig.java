@@ -1,5 +1,6 @@
 package io.serviceregistry.node.config.section;
 
+import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.SettingsSection;
 import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.nio.file.Path;
@@ -37,5 +38,12 @@ public record AuditConfig(Path file, boolean always, long maxBytes) {
                 named.isPresent(),
                 section.size("audit.max-size", "64MB", "16KB..1024GB", """
                         At this size the file is rotated to `FILE.1`, which replaces the previous `FILE.1`."""));
+    }
+
+    /** Throws if the audit log would be written to a path that has another purpose. */
+    public void requireOtherThan(Path other) {
+        if (other.toAbsolutePath().normalize().equals(file.toAbsolutePath().normalize())) {
+            throw new ConfigException(FILE, file, "a path that the node uses for nothing else");
+        }
     }
 }

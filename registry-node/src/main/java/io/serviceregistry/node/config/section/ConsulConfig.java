@@ -52,10 +52,14 @@ public record ConsulConfig(
         CompatApiConfig protocol = CompatApiConfig.read(section, "Consul", 0, """
                 The port of the Consul API. 0 means the node's HTTP port. Consul's default is 8500.""");
         String bridge = section.text(BRIDGE, "", """
-                The URL of a Consul agent to synchronize the catalog with, such as `http://:TOKEN@consul-1:8500`. The value must be the same
+                The URL of a Consul agent to synchronize the catalog with, such as `https://:TOKEN@consul-1:8500`. The value must be the same
                 on every node. Unless `kv.enabled` is set, requests for KV, sessions and events are
                 [forwarded to Consul](consul-api.md#without-kvenabled). Read [Migration](../guides/migrate.md#from-consul) before you set
                 this key.""");
+        if (bridge.indexOf("://") != bridge.lastIndexOf("://")) {
+            // All text before the last host would be sent to that host as the token.
+            throw new ConfigException(BRIDGE, BRIDGE + " has several URLs (expected: one)");
+        }
         return new ConsulConfig(
                 protocol,
                 Optional.of(bridge).filter(url -> !url.isEmpty()).map(url -> ServerUrl.parse(BRIDGE, url)),

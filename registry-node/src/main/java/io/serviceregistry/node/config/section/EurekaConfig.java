@@ -28,7 +28,7 @@ public record EurekaConfig(CompatApiConfig protocol, List<ServerUrl> peers) {
                 The port of the Eureka API. 0 means the node's HTTP port. A dedicated port has the same host, TLS settings and limits as the
                 HTTP port. Eureka's default is 8761.""");
         return new EurekaConfig(protocol, parsePeers(section.list(PEERS, "", """
-                        The URLs of all servers of a Eureka cluster to replicate with, such as `http://user:password@eureka-1:8761/eureka`.
+                        The URLs of all servers of a Eureka cluster to replicate with, such as `https://user:password@eureka-1:8761/eureka`.
                         Must be the same on every node.""")));
     }
 
