@@ -42,7 +42,8 @@ class CertsCommandClusterTest {
         assertThat(run(2, "certs renew ~/certs --cluster drill")).contains("--out", "--force");
         run(2, "certs renew ~/certs --cluster drill --out ~/certs/.");
         assertThat(run(0, "certs renew ~/certs --cluster drill --out ~/copy -o json"))
-                .contains("\"cluster\":\"drill\"", "spiffe://prod/workload/pay");
+                .contains("\"cluster\":\"drill\"");
+        assertThat(folder.resolve("copy/pay")).doesNotExist();
 
         assertThat(folder.resolve("certs/n1/node.pem")).hasContent(before);
         assertThat(folder.resolve("copy/ca.key")).doesNotExist();

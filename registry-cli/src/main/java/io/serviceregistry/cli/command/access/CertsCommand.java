@@ -300,8 +300,11 @@ public final class CertsCommand extends CommandGroup {
             CertsFolder target,
             List<NodeSubjectAltNames> nodes,
             List<String> nextSteps) {
-        // Client identities do not change, because the grants in a backup refer to them.
-        List<WorkloadIdentity> clients = issuer.clients();
+        // A client keeps its identity, because grants refer to it. A copy for another cluster gets no clients, because
+        // the
+        // original cluster would accept them too.
+        boolean isCopyForOtherCluster = !target.equals(issuer) && !nodes.equals(nodesOf(issuer));
+        List<WorkloadIdentity> clients = isCopyForOtherCluster ? List.of() : issuer.clients();
         Instant now = session.clock().now();
         printIssued(
                 session,

@@ -25,6 +25,10 @@ final class NewTokenWriter {
     @Option(names = "--force", description = "Overwrite the file if it exists.")
     private boolean force;
 
+    boolean isForced() {
+        return force;
+    }
+
     /**
      * Activates and outputs the token. With {@code --out}, the token is fsynced to a temporary file, then activated, and only then moved
      * over the previous file, so readers of that file never see an invalid token.

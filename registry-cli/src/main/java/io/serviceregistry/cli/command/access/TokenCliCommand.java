@@ -35,7 +35,8 @@ public final class TokenCliCommand extends CommandGroup {
         @Option(
                 names = "--operators",
                 paramLabel = "FILE",
-                description = "Append the token's line to this operators file.")
+                description =
+                        "Add the token's line to this operators file. With --force, it replaces the lines of the same name.")
         private @Nullable Path operators;
 
         @Option(
@@ -52,7 +53,7 @@ public final class TokenCliCommand extends CommandGroup {
             }
             output.deliver(session, token, () -> {
                 if (operators != null) {
-                    OperatorTokensFile.append(operators, token);
+                    OperatorTokensFile.add(operators, token, output.isForced());
                 }
                 return WriteResultJson.empty()
                         .put("who", forApply ? token.who() : "operator:" + name)

@@ -139,6 +139,21 @@ class InstallationClusterTest {
         assertThat(folder.resolve("prod/operator/admin.token")).hasContent(token);
     }
 
+    @Test
+    void aForcedOperatorTokenReplacesTheLostOneOfItsName() throws IOException {
+        run(0, "cluster init ~/prod n1=a");
+        Path operators = folder.resolve("prod/n1/operators");
+        String lost = Files.readString(operators).strip();
+        run(0, "token new admin2 --out ~/other.token --operators ~/prod/n1/operators");
+
+        run(0, "token new admin --force --out ~/prod/operator/admin.token --operators ~/prod/n1/operators");
+
+        assertThat(Files.readAllLines(operators))
+                .doesNotContain(lost)
+                .map(line -> line.split(" ")[0])
+                .containsExactly("admin2", "admin");
+    }
+
     private static String networkOf(int port) {
         return "127." + (port >> 8) + '.' + (port & 0xFF) + '.';
     }
