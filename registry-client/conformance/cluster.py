@@ -69,7 +69,8 @@ class Cluster:
 
     def launch(self, node: str, checkout: Path = CHECKOUT) -> None:
         command = self.command(node, checkout)
-        self.running[node] = Process(node, command, {"JDK_JAVA_OPTIONS": "-Xmx256m -XX:TieredStopAtLevel=1", **DISPOSABLE})
+        variables = {"JDK_JAVA_OPTIONS": "-Xmx256m -XX:TieredStopAtLevel=1", **DISPOSABLE}
+        self.running[node] = Process(node, command, variables)
 
     def command(self, node: str, checkout: Path = CHECKOUT) -> list[object]:
         (file := WORK / f"{node}.yaml").write_text(json.dumps(self._configuration(node), default=str))
