@@ -266,7 +266,7 @@ spec:
   selector:
     matchLabels: { app.kubernetes.io/name: service-registry }
 ---
-# Restricts the raft and peer ports to registry nodes. Without TLS, anyone who can reach them can write to the log.
+# Restricts the raft and peer ports to registry nodes.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,4 +1,4 @@
-# Scrapes the three local nodes of ../three-nodes. For separate machines, list each node's host and HTTP port.
+# Scrapes the three local nodes of ../three-nodes. For a secure cluster, see docs/operations/incidents.md.
 # Validate this file with `promtool check config`, and the alerts with `promtool test rules alerts.test.yml`.
 global:
   scrape_interval: 15s

@@ -1,5 +1,5 @@
 {{- if .Values.networkPolicy.enabled -}}
-# Restricts the raft and peer ports to registry nodes. Without TLS, anyone who can reach them can write to the log.
+# Restricts the raft and peer ports to registry nodes.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 {{ include "registry.metadata" (dict "root" .) }}
