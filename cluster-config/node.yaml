@@ -297,9 +297,9 @@ auth:
 
 # Web UI.
 ui:
-  # Origins of load balancers (docs/guides/web-ui.md#use-the-ui-behind-a-load-balancer) at which the web UI may make
-  # changes, such as `[https://registry.example.com]`. IP addresses, `localhost` and the host names of members need no
-  # entry. Any page at a listed origin can send changes.
+  # Origins of load balancers (docs/guides/web-ui.md#use-the-ui-behind-a-load-balancer) at which people open the web UI,
+  # such as `[https://registry.example.com]`. IP addresses, `localhost` and the host names of members need no entry. Any
+  # page at a listed origin can send changes.
   origins: ""
   # The id of a public client at `auth.jwt-issuer`. It enables single sign-on (docs/guides/sign-on.md).
   oidc-client-id: ""
