@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * @param addresses the gRPC addresses of its nodes
  * @param tls whether the nodes are reached with TLS
  * @param ca the CA of the nodes; empty for plaintext, or for the JVM's trust store
- * @param token the token of the importing cluster, or empty if access control is not enforced
+ * @param token the token of the importing cluster, or empty for an anonymous link
  * @param namespaces the namespaces to mirror
  */
 public record FederationInvitation(
@@ -61,6 +61,10 @@ public record FederationInvitation(
                 new CaBundle(strings(json, "ca_certificates")),
                 token.isNull() ? "" : token.textValue().strip(),
                 strings(json, "namespaces"));
+    }
+
+    public FederationInvitation withToken(String newToken) {
+        return new FederationInvitation(cluster, addresses, tls, ca, newToken, namespaces);
     }
 
     /** Returns the content of the invitation file, including the token. */

@@ -43,9 +43,9 @@ import picocli.CommandLine.Parameters;
         name = "invite",
         description = {
             "Allow another cluster to mirror namespaces of this one.",
-            "Prints an invitation for 'federation connect', with the addresses and the CA of this cluster. If access"
-                    + " control is enforced, it also has a new token that may only discover the given services, so"
-                    + " keep it secret.",
+            "Prints an invitation for 'federation connect', with the addresses and the CA of this cluster. If you have"
+                    + " the admin permission, and the link uses TLS or loopback addresses, it also has a new token that"
+                    + " may only discover the given services, so keep it secret.",
             "To rotate the token, repeat the command with the same NAME, and connect again."
         })
 public final class FederationInviteCommand extends CliCommand {
@@ -111,23 +111,34 @@ public final class FederationInviteCommand extends CliCommand {
             throw new IllegalArgumentException("--namespace: none (expected: at least one)");
         }
         Identity caller = session.client().whoAmI();
-        if (caller.mode() == AccessMode.OPEN) {
-            inviteWithoutToken(caller);
-        } else {
-            inviteWithToken(caller);
-        }
-    }
-
-    private void inviteWithoutToken(Identity caller) {
-        if (!services.isEmpty()) {
+        boolean open = caller.mode() == AccessMode.OPEN;
+        if (open && !services.isEmpty()) {
             throw new IllegalArgumentException("--service has no effect, because this cluster lets every caller"
                     + " discover every service: enforce access control with 'access close', or omit the option");
         }
-        deliver(invitation(caller, ""), null, () -> {});
-        session.noticeUnlessJson("The invitation has no token, because this cluster does not enforce access control.");
+        FederationInvitation invitation = invitation(caller);
+        boolean protectsToken =
+                invitation.tls() || invitation.addresses().stream().allMatch(LinkWarnings::isLoopback);
+        if (!open && !protectsToken) {
+            throw new IllegalArgumentException("this cluster enforces access control, and a link's token requires TLS,"
+                    + " except to loopback addresses: enable TLS on this cluster, and provide its CA file with --ca or"
+                    + " REGISTRY_CA");
+        }
+        // An open cluster issues a token too, so that the link survives 'access close'.
+        if (!open || (protectsToken && isAdmin(caller))) {
+            inviteWithToken(invitation);
+            return;
+        }
+        deliver(invitation, null, () -> {});
+        session.noticeUnlessJson("The invitation has no token, so the link works only while this cluster does not"
+                + " enforce access control. A token requires " + (protectsToken ? "the admin permission." : "TLS."));
     }
 
-    private void inviteWithToken(Identity caller) {
+    private static boolean isAdmin(Identity caller) {
+        return caller.rules().stream().anyMatch(rule -> rule.verbs().contains(Verb.ADMIN));
+    }
+
+    private void inviteWithToken(FederationInvitation invitation) {
         PagedListing<Grant> grants = PagedListing.fetchAll(
                 page -> session.client().listGrants(page, ReadOptions.linearizable()),
                 GrantPage::grants,
@@ -136,7 +147,7 @@ public final class FederationInviteCommand extends CliCommand {
         InvitationTokens tokens = new InvitationTokens(name, grants.items());
         Token token = tokens.generate();
         GrantRequest grant = GrantRequest.of(token, rules()).withNote("federation link of " + name);
-        deliver(invitation(caller, token.text()), token.who(), () -> {
+        deliver(invitation.withToken(token.text()), token.who(), () -> {
             var unused = session.client().setGrant(grant);
         });
         session.noticeUnlessJson("Created " + token.who() + ", which may only discover the exported services.");
@@ -179,7 +190,8 @@ public final class FederationInviteCommand extends CliCommand {
         return members.contains("") ? session.allAddresses() : members;
     }
 
-    private FederationInvitation invitation(Identity caller, String token) {
+    /** Returns the invitation without a token. */
+    private FederationInvitation invitation(Identity caller) {
         List<String> addresses = advertised.isEmpty()
                 ? defaultAddresses()
                 : advertised.stream()
@@ -194,7 +206,7 @@ public final class FederationInviteCommand extends CliCommand {
                 addresses,
                 tls != null,
                 ca,
-                token,
+                "",
                 namespaces.stream().distinct().toList());
     }
 

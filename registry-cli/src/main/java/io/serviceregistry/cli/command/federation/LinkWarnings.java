@@ -28,7 +28,7 @@ final class LinkWarnings {
         }
     }
 
-    private static boolean isLoopback(String address) {
+    static boolean isLoopback(String address) {
         try {
             return GrpcAddress.parse(address).isLoopback();
         } catch (IllegalArgumentException e) {
