@@ -14,6 +14,7 @@ import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 /** Auto-configuration for the discovery clients through which Spring Cloud LoadBalancer, Gateway and Feign find services. */
 @AutoConfiguration(
@@ -27,6 +28,7 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnBean(RegistryClient.class)
 @ConditionalOnProperty(name = "serviceregistry.discovery.enabled", matchIfMissing = true)
 @ConditionalOnDiscoveryEnabled
+@Import(RequestSchemeConfiguration.class)
 class DiscoveryAutoConfiguration {
 
     @Bean

@@ -105,6 +105,17 @@ class LoadBalancingClusterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"client", "template", "reactive"})
+    void aCallWithTheSchemeLbUsesHttp(String client) {
+        String service = "lb-" + client;
+        serve(
+                spec(service, "a"),
+                exchange -> respond(exchange, 200, exchange.getRequestURI().toString()));
+
+        assertThat(post(client, "lb://" + service + "/a b?c=d")).isEqualTo("/a%20b?c=d");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"client", "template", "reactive"})
     void anHttpsCallToAPlaintextInstanceStartsWithATlsHandshake(String client) throws Exception {
         String service = "plaintext-" + client;
         try (ServerSocket instance = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
