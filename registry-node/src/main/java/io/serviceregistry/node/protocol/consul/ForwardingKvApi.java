@@ -26,6 +26,7 @@ import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
@@ -36,9 +37,10 @@ import java.util.stream.Stream;
  * Forwards KV, session and event requests to the bridged Consul, so that an application that migrates to the registry keeps its
  * configuration.
  *
- * <p>Consul receives the bridge's token only if access control is enforced and the caller's own grants allow the request. Otherwise it
- * receives the caller's Consul token, if there is one, and applies its own ACLs. The bridge's token may write the whole catalog, so this
- * class rebuilds each request from its parsed parts, and no other operation can reach Consul. Thread-safe and non-blocking.
+ * <p>Consul receives the bridge's token only if access control is enforced, and the caller is an admin or has its own grant that names
+ * {@link #NAMESPACE}. Otherwise it receives the caller's Consul token, if there is one, and applies its own ACLs. The bridge's token may
+ * write the whole catalog, so this class rebuilds each request from its parsed parts, and no other operation can reach Consul.
+ * Thread-safe and non-blocking.
  */
 final class ForwardingKvApi implements ConsulKvApi {
     /**
@@ -139,9 +141,18 @@ final class ForwardingKvApi implements ConsulKvApi {
 
     /** Returns the token for Consul, or an empty string for none. A grant to {@code anonymous} never gives the use of the bridge's token. */
     private String token(ConsulRequest call, Permissions permissions, RequiredPermission... needs) {
-        boolean granted =
-                !permissions.unenforced() && permissions.withoutAnonymous().allowsAll(List.of(needs));
+        Permissions own = permissions.withoutAnonymous();
+        boolean granted = !permissions.unenforced()
+                && (own.allows(RequiredPermission.MANAGE_GRANTS)
+                        || Stream.of(needs).allMatch(need -> allowsByName(own, need)));
         return granted ? consul.bridgeToken() : CallerConsulToken.of(call);
+    }
+
+    /** Ignores rules with a wildcard for the namespace. They are meant for services, as in a token for monitoring, and not for Consul's secrets. */
+    private static boolean allowsByName(Permissions permissions, RequiredPermission need) {
+        AccessVerb verb = Objects.requireNonNull(need.verb());
+        return permissions.rules().stream()
+                .anyMatch(rule -> rule.namespace().equals(NAMESPACE) && rule.allows(verb, need.scope()));
     }
 
     private static RequiredPermission permission(AccessVerb verb, ConsulRequest call) {

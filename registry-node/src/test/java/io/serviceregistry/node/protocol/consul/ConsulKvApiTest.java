@@ -141,6 +141,30 @@ class ConsulKvApiTest {
     }
 
     @Test
+    void aWildcardForTheNamespaceGivesTheBridgesTokenOnlyToAnAdmin() throws Exception {
+        bridge();
+        List<AccessVerb> verbs = List.of(AccessVerb.DISCOVER, AccessVerb.REGISTER);
+        AccessRule everywhere = new AccessRule(verbs, AccessRule.ALL, AccessRule.ALL);
+        agent.node.applyAsOperator(
+                AuthFixtures.grant("everywhere", everywhere),
+                AuthFixtures.grant("prefix", new AccessRule(verbs, "consul-*", AccessRule.ALL)),
+                AuthFixtures.grant(
+                        "reader",
+                        everywhere,
+                        new AccessRule(List.of(AccessVerb.DISCOVER), ForwardingKvApi.NAMESPACE, "kv")),
+                AuthFixtures.grant("admin", AccessRule.EVERYTHING),
+                new SetClosed(true));
+        for (String line : REQUESTS) {
+            for (String caller : List.of("everywhere", "prefix", "reader", "admin")) {
+                boolean granted = caller.equals("admin") || (caller.equals("reader") && line.startsWith("GET kv/"));
+                assertThat(forwardedToken(line, "X-Consul-Token", AuthFixtures.token(caller)))
+                        .as("%s by %s", line, caller)
+                        .isEqualTo(granted ? "bridge-secret" : null);
+            }
+        }
+    }
+
+    @Test
     void writesAreForwardedWithTheirBodies() throws Exception {
         bridge();
         for (String line : List.of(
