@@ -2,7 +2,7 @@ package io.serviceregistry.node.protocol.consul;
 
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.RequestHeaders;
-import io.serviceregistry.node.auth.TokenFormat;
+import io.serviceregistry.internal.consul.ConsulTokens;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import java.util.regex.Pattern;
@@ -11,9 +11,6 @@ import java.util.stream.Stream;
 /** Finds the token that a caller has for the bridged Consul. */
 final class CallerConsulToken {
     private static final String BEARER = "Bearer ";
-
-    /** Matches a JWT, whose header is a JSON object in Base64. Consul's own tokens are UUIDs, unless an operator chose the text. */
-    private static final Pattern JWT = Pattern.compile("ey[\\w-]+\\.[\\w-]*\\.");
 
     private static final Pattern HEADER_VALUE = Pattern.compile("[ -~]*");
 
@@ -37,6 +34,6 @@ final class CallerConsulToken {
         if (!HEADER_VALUE.matcher(token).matches()) {
             throw new ConsulApiException(403, "ACL not found");
         }
-        return TokenFormat.mayContainSecret(token) || JWT.matcher(token).lookingAt() ? "" : token;
+        return ConsulTokens.isRegistryCredential(token) ? "" : token;
     }
 }
