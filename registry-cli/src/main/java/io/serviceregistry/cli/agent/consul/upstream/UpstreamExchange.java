@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.Future;
+import io.serviceregistry.internal.consul.ConsulTokens;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -197,11 +198,12 @@ public final class UpstreamExchange {
                 fail(new ConsulReply(400, "Invalid token (expected: ASCII without control characters)"));
                 return;
             }
-            if (ofAgent
-                    && !token.isEmpty()
-                    && upstream.identity().findTls(true).isEmpty()
+            // Consul's own tokens pass, because a cluster without TLS forwards them to the bridged Consul.
+            if ((ofAgent ? !token.isEmpty() : ConsulTokens.isRegistryCredential(token))
+                    && upstream.identity().findTls(ofAgent).isEmpty()
                     && !node.address().getAddress().isLoopbackAddress()) {
-                fail(new ConsulReply(500, "The agent's token requires TLS, except to localhost: nothing was sent"));
+                fail(new ConsulReply(
+                        500, "A registry token or a JWT requires TLS, except to localhost: nothing was sent"));
                 return;
             }
             long attemptMillis = request.attemptMillis(leftMillis);

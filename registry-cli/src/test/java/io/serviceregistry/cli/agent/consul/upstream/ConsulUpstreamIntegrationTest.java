@@ -8,6 +8,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.handler.codec.http.HttpMethod;
 import io.serviceregistry.cli.time.SystemCliClock;
+import io.serviceregistry.client.Token;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -180,6 +181,36 @@ class ConsulUpstreamIntegrationTest {
                 UpstreamRequest.of(HttpMethod.PUT, path, "", ConsulCredential.AGENT, Duration.ofSeconds(2));
 
         assertThat(request.attemptMillis(leftMillis)).isEqualTo(attemptMillis);
+    }
+
+    @Test
+    void onlyConsulsOwnTokensAreSentInPlaintextBeyondLoopback() throws IOException {
+        // The wildcard address reaches this socket, but is no loopback address.
+        try (ServerSocket node = new ServerSocket(0)) {
+            upstream.setNodes(
+                    List.of(new UpstreamNode("n1", (InetSocketAddress) node.getLocalSocketAddress())), false, "");
+            for (ConsulCredential credential : List.of(
+                    ConsulCredential.AGENT,
+                    ConsulCredential.ofCaller(Token.generate("app").text()),
+                    ConsulCredential.ofCaller("eyJhbGciOiJSUzI1NiJ9.e30.c2lnbmF0dXJl"))) {
+                assertThat(upstream.call(UpstreamRequest.of(HttpMethod.GET, "kv/a", "", credential, LONG)))
+                        .succeedsWithin(Duration.ofSeconds(30))
+                        .asString()
+                        .contains("500", "requires TLS");
+            }
+
+            var unused = call(HttpMethod.GET, "kv/a");
+            assertThat(serve(node, "200 OK", "[]").lines()).contains("X-Consul-Token: of-the-caller");
+        }
+    }
+
+    @Test
+    void aRegistryTokenIsSentInPlaintextToLoopback() throws IOException {
+        String token = Token.generate("app").text();
+        var unused =
+                upstream.call(UpstreamRequest.of(HttpMethod.GET, "kv/a", "", ConsulCredential.ofCaller(token), LONG));
+
+        assertThat(serve(first, "200 OK", "[]").lines()).contains("X-Consul-Token: " + token);
     }
 
     @Test
