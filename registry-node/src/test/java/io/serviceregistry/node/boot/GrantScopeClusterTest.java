@@ -28,6 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -149,12 +150,29 @@ class GrantScopeClusterTest {
         assertThat(check("hop").get("ModifyIndex").asText()).isEqualTo(revision);
         assertOk(consul(root.from(APP_HOST), "agent/service/maintenance/hop?enable=true", ""));
         assertOk(consul(root.from(APP_HOST), "agent/service/maintenance/hop?enable=false", ""));
-        await().during(Duration.ofSeconds(3))
-                .atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(DATABASE_REQUESTS).doesNotContain("/hop"));
+        assertStaysUnrequested("/hop");
 
         assertOk(consul(caller("hop", rule(REGISTER, "hop"), rule(OPERATE, "hop")), "agent/service/register", service));
         awaitCheck("hop", "passing", "HTTP 200");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rezoned, 127.0.0.2, b, zone, b", "readdressed, 127.0.0.3, '', uri, http://127.0.0.3:80"})
+    void aChangeOfItsConsulNodeKeepsAProbeConfined(String name, String address, String zone, String field, String value)
+            throws Exception {
+        ClusterHttpClient caller = caller(name, rule(REGISTER, name), nodeRule(REGISTER, name));
+        String service = "{'Name': '%s', 'Check': {'HTTP': '%s/%s', 'Interval': '1s'}}".formatted(name, uri(app), name);
+        assertOk(send(caller, "PUT", "n2", "/_node/" + name + "/v1/agent/service/register", service));
+        awaitCheck(name, "critical", "needs the permission operate");
+
+        String node = "{'Node': '%s', 'Address': '%s', 'NodeMeta': {%s}}"
+                .formatted(name, address, zone.isEmpty() ? "" : "'zone': '" + zone + "'");
+        assertOk(consul(caller, "catalog/register", node));
+
+        assertThat(root.ok("GET", "n2", instances(name) + "?filter=all", "").findValuesAsText(field))
+                .as("the node registers the service again")
+                .contains(value);
+        assertStaysUnrequested("/" + name);
     }
 
     @Test
@@ -297,6 +315,12 @@ class GrantScopeClusterTest {
                             assertThat(check.get("Status").asText()).isEqualTo(status);
                             assertThat(check.get("Output").asText()).contains(output);
                         }));
+    }
+
+    private static void assertStaysUnrequested(String path) {
+        await().during(Duration.ofSeconds(3))
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(DATABASE_REQUESTS).doesNotContain(path));
     }
 
     private static void assertOk(HttpResponse<String> response) {

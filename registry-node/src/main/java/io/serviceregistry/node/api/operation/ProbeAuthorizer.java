@@ -7,6 +7,7 @@ import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Without OPERATE, a caller may define only probes of its own address, and repeat those that the instance already has. A host name can
  * change its addresses later, and an HTTP server can redirect, so such a probe is also stored with the only addresses that it may connect to.
+ * The node's own writes only repeat stored probes, and keep those addresses.
  */
 public final class ProbeAuthorizer {
     /** Maximum time that a request waits for a name server. An unresolved name is accepted, because its probe is confined anyway. */
@@ -149,6 +151,9 @@ public final class ProbeAuthorizer {
         /** Returns the checks to store. An open cluster examines them too, in order to report what enforcement would reject. */
         CompletableFuture<List<HealthCheck>> authorize(
                 List<HealthCheck> checks, List<Endpoint> endpoints, @Nullable Instance stored) {
+            if (ticket.caller().credentials().equals(RequestCredentials.INTERNAL)) {
+                return completedFuture(stored == null ? checks : confinedAsStored(checks, endpoints, stored.spec()));
+            }
             if (from.permissions().withoutAnonymous().allows(operate)
                     || (mayOperate() && !ticket.tracksPermissions(from.view()))) {
                 return completedFuture(checks);
@@ -239,6 +244,25 @@ public final class ProbeAuthorizer {
                     .limit(MAX_ADDRESSES)
                     .toList();
         }
+    }
+
+    /**
+     * Gives each probe the confinement of its stored equivalent, whose check may have another name. A probe that the write changes gets that of
+     * any confined probe of the instance, because no caller with OPERATE has defined it.
+     */
+    private static List<HealthCheck> confinedAsStored(
+            List<HealthCheck> checks, List<Endpoint> endpoints, InstanceSpec stored) {
+        List<String> ofAny = probes(stored.checks())
+                .map(ProbeSpec::confinedTo)
+                .filter(addresses -> !addresses.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+        return HealthCheck.mapProbes(
+                checks,
+                probe -> probe.withConfinement(probe.findTarget(endpoints)
+                        .map(target -> findEquivalent(probe, target.uri(), stored))
+                        .map(ProbeSpec::confinedTo)
+                        .orElse(ofAny)));
     }
 
     /** Returns the stored probe that sends the same request to the same address and looks for the same text, or null if there is none. */

@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.common.HeapSize;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,13 @@ public record HealthCheck(
 
     public HealthCheck withProbe(ProbeSpec other) {
         return new HealthCheck(name, status, output, other, removeAfterMillis, sinceMillis);
+    }
+
+    /** Returns the checks with a change applied to each of their probes. */
+    public static List<HealthCheck> mapProbes(List<HealthCheck> checks, UnaryOperator<ProbeSpec> change) {
+        return checks.stream()
+                .map(check -> check.probe == null ? check : check.withProbe(change.apply(check.probe)))
+                .toList();
     }
 
     /** Returns the feature level that a command with these checks requires. */

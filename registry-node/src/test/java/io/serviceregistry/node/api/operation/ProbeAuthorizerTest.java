@@ -22,9 +22,9 @@ import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
-import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.replication.WritePriority;
@@ -150,22 +150,36 @@ class ProbeAuthorizerTest {
         update(ApiCaller.INTERNAL);
         assertThat(confinement()).containsExactly("192.0.2.1");
 
-        register(ApiCaller.INTERNAL, "192.0.2.1", PROBED);
+        allow(AccessVerb.REGISTER, AccessVerb.OPERATE);
+        update(from("192.0.2.1"));
+        assertThat(confinement()).containsExactly("192.0.2.1");
+
+        register(from("192.0.2.1"), "192.0.2.1", PROBED);
         assertThat(confinement()).isEmpty();
+    }
+
+    @Test
+    void theNodesOwnRegistrationKeepsAConfinement() {
+        enforceAt(FeatureLevel.NEWEST);
+        register(from("192.0.2.1"), "192.0.2.1", PROBED);
+
+        register(ApiCaller.INTERNAL, "192.0.2.1", PROBED);
+        assertThat(confinement()).containsExactly("192.0.2.1");
+
+        register(ApiCaller.INTERNAL, "192.0.2.9", PROBED);
+        assertThat(confinement()).containsExactly("192.0.2.1");
     }
 
     private void enforceAt(int level) {
         long term = log.views().current().image().scalars().term();
         apply(LoggedCommand.internal(new RaiseFeatureLevel(term, level)));
-        Stream.<Command>of(
-                        new SetGrant(
-                                CallerIdentity.ANONYMOUS,
-                                List.of(AuthFixtures.rule(AccessVerb.REGISTER, "web")),
-                                null,
-                                null,
-                                ""),
-                        new SetClosed(true))
-                .forEach(command -> apply(AuthFixtures.byOperator(command)));
+        allow(AccessVerb.REGISTER);
+        apply(AuthFixtures.byOperator(new SetClosed(true)));
+    }
+
+    private void allow(AccessVerb... verbs) {
+        List<AccessRule> rules = List.of(new AccessRule(List.of(verbs), "default", "web"));
+        apply(AuthFixtures.byOperator(new SetGrant(CallerIdentity.ANONYMOUS, rules, null, null, "")));
     }
 
     private void apply(LoggedCommand command) {
