@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -81,14 +82,24 @@ public final class ProbeAuthorizer {
         if (!hasProbe(spec.checks())) {
             return admission.authorizeInAdvance(ticket).thenApply(allowed -> command);
         }
-        return currentView(ticket)
-                .thenCompose(from -> new Request(ticket, from, scope)
-                        .authorize(spec.checks(), spec.endpoints(), find(from, spec.key()))
-                        .<Command>thenApply(checks -> new RegisterInstance(
-                                spec.withChecks(checks),
-                                command.condition(),
-                                command.previousLeaseId(),
-                                command.expectedRevision())));
+        return decidingView(
+                        ticket,
+                        local -> new Request(ticket, local, scope)
+                                .confinesToCaller(spec.checks(), spec.endpoints(), find(local, spec.key())))
+                .thenCompose(from -> authorize(ticket, from, scope, command));
+    }
+
+    /** Authorizes a registration against a view that has authorized the request linearizably. */
+    CompletableFuture<Command> authorize(
+            AdmittedRequest ticket, AuthorizedReadView from, AccessScope scope, RegisterInstance command) {
+        InstanceSpec spec = command.spec();
+        return new Request(ticket, from, scope)
+                .authorize(spec.checks(), spec.endpoints(), find(from, spec.key()))
+                .thenApply(checks -> new RegisterInstance(
+                        spec.withChecks(checks),
+                        command.condition(),
+                        command.previousLeaseId(),
+                        command.expectedRevision()));
     }
 
     /** Authorizes an update, and returns the command to propose. */
@@ -97,9 +108,15 @@ public final class ProbeAuthorizer {
         if (requested == null || !hasProbe(requested)) {
             return admission.authorizeInAdvance(ticket).thenApply(allowed -> command);
         }
-        return currentView(ticket).thenCompose(from -> {
-            Request request =
-                    new Request(ticket, from, AccessScope.of(command.key().service()));
+        AccessScope scope = AccessScope.of(command.key().service());
+        Predicate<AuthorizedReadView> confinesToCaller = local -> {
+            Instance found = find(local, command.key());
+            return found != null
+                    && new Request(ticket, local, scope)
+                            .confinesToCaller(requested, found.spec().endpoints(), found);
+        };
+        return decidingView(ticket, confinesToCaller).thenCompose(from -> {
+            Request request = new Request(ticket, from, scope);
             Instance found = find(from, command.key());
             boolean anyLease = command.leaseId() == UpdateInstance.ANY;
             Instance stored = found != null && (anyLease || found.leaseId() == command.leaseId()) ? found : null;
@@ -125,9 +142,16 @@ public final class ProbeAuthorizer {
         });
     }
 
-    /** Apply does not check probes, so a lagging view must not decide. A caller in the wrong cluster learns that without a quorum. */
-    private CompletableFuture<AuthorizedReadView> currentView(AdmittedRequest ticket) {
-        return admission.authorizeInAdvance(ticket).thenCompose(allowed -> admission.authorizeLinearizably(ticket));
+    /**
+     * Apply does not check probes, so a lagging view may decide only if it confines them all to the caller, which every registrant is allowed.
+     * A caller in the wrong cluster learns that without a quorum.
+     */
+    private CompletableFuture<AuthorizedReadView> decidingView(
+            AdmittedRequest ticket, Predicate<AuthorizedReadView> confinesToCaller) {
+        return admission.authorizeInAdvance(ticket).thenCompose(allowed -> {
+            AuthorizedReadView local = AuthorizedReadView.of(admission.view(), ticket);
+            return confinesToCaller.test(local) ? completedFuture(local) : admission.authorizeLinearizably(ticket);
+        });
     }
 
     /** One request with probes, and the view that decides it. */
@@ -171,6 +195,22 @@ public final class ProbeAuthorizer {
             }
             return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
                     .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
+        }
+
+        /** Returns true if every probe names the caller's IP address, and would be confined to that address alone. */
+        boolean confinesToCaller(List<HealthCheck> checks, List<Endpoint> endpoints, @Nullable Instance stored) {
+            return confines()
+                    && caller.isPresent()
+                    && probes(checks)
+                            .allMatch(probe -> probe.findTarget(endpoints)
+                                    .filter(target -> confinesToCaller(probe, target.uri(), stored))
+                                    .isPresent());
+        }
+
+        private boolean confinesToCaller(ProbeSpec probe, String uri, @Nullable Instance stored) {
+            ProbeSpec known = stored == null ? null : findEquivalent(probe, uri, stored.spec());
+            return ProbeHostResolver.parseAddress(ParsedEndpoint.of(uri).host()).equals(caller)
+                    && (known == null || known.confinedTo().equals(withCaller(List.of())));
         }
 
         private boolean confines() {

@@ -129,7 +129,7 @@ public final class RegistrationOperations {
         AdmittedRequest ticket = admission.admit(caller, ApiRequestKind.REGISTER, need);
         CompletableFuture<Registered> registered = admission
                 .authorizeLinearizably(ticket)
-                .thenCompose(allowed -> probes.authorize(ticket, need.scope(), command))
+                .thenCompose(from -> probes.authorize(ticket, from, need.scope(), command))
                 .thenCompose(amended -> submissions.submit(
                         internal, ApiRequestKind.REGISTER, WritePriority.REGISTRATION, request, amended))
                 .thenApply(result -> new Registered(

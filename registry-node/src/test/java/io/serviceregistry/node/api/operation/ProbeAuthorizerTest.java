@@ -19,6 +19,7 @@ import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
@@ -36,6 +37,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -46,11 +48,15 @@ class ProbeAuthorizerTest {
             List.of(new HealthCheck("tcp", CheckStatus.CRITICAL, "", ProbeSpec.of(ProbeSpec.Kind.TCP), 0, 0));
 
     private final RecordingWrites log = new RecordingWrites();
+    private final AtomicInteger barriers = new AtomicInteger();
     private final AdmissionControl admission = new AdmissionControl(
             new ManualReadiness(),
             AuthFixtures.auth(AuthFixtures.OPEN, AuthFixtures.NO_RATE_LIMITS, new ManualClock()),
             log.views(),
-            timeout -> completedFuture(log.views().current()),
+            timeout -> {
+                barriers.incrementAndGet();
+                return completedFuture(log.views().current());
+            },
             (caller, action) -> {});
     private CompletableFuture<List<InetAddress>> lookup = addresses();
     private final RegistrationOperations registrations = new RegistrationOperations(
@@ -170,6 +176,55 @@ class ProbeAuthorizerTest {
         assertThat(confinement()).containsExactly("192.0.2.1");
     }
 
+    @Test
+    void aProbeOfTheCallersIpAddressNeedsNoLinearizableRead() {
+        enforceAt(FeatureLevel.NEWEST);
+
+        register(from("192.0.2.1"), "192.0.2.1", PROBED);
+        register(from("192.0.2.1"), "192.0.2.1", PROBED);
+        update(from("192.0.2.1"));
+
+        assertThat(barriers).hasValue(0);
+        assertThat(confinement()).containsExactly("192.0.2.1");
+    }
+
+    @Test
+    void aProbeThatCouldReachAnotherAddressNeedsALinearizableRead() {
+        enforceAt(FeatureLevel.NEWEST);
+        register(from("192.0.2.1"), "web.example", PROBED);
+        assertThat(barriers).as("a host name").hasValue(1);
+
+        allow(AccessVerb.REGISTER, AccessVerb.OPERATE);
+        register(from("192.0.2.1"), "192.0.2.1", PROBED);
+        assertThat(barriers).as("a permission that may have been revoked").hasValue(2);
+
+        allow(AccessVerb.REGISTER);
+        register(from("192.0.2.1"), "192.0.2.1", PROBED);
+        assertThat(barriers).as("an unconfined probe that may have been removed").hasValue(3);
+    }
+
+    @Test
+    void aLowerLevelAlwaysNeedsALinearizableRead() {
+        enforceAt(FeatureLevel.CONFINED_PROBES - 1);
+
+        register(from("192.0.2.1"), "192.0.2.1", PROBED);
+
+        assertThat(barriers).hasValue(1);
+    }
+
+    @Test
+    void aRegistrationOnBehalfOfACallerNeedsOneLinearizableRead() {
+        enforceAt(FeatureLevel.NEWEST);
+        RegisterInstance command = new RegisterInstance(draft("web.example", PROBED).build(), Condition.NONE, 0);
+
+        registrations
+                .registerOnBehalf(from("192.0.2.1"), "register", command.requiredPermission(), null, command)
+                .join();
+
+        assertThat(barriers).hasValue(1);
+        assertThat(confinement()).containsExactly("192.0.2.1");
+    }
+
     private void enforceAt(int level) {
         long term = log.views().current().image().scalars().term();
         apply(LoggedCommand.internal(new RaiseFeatureLevel(term, level)));
@@ -187,10 +242,13 @@ class ProbeAuthorizerTest {
     }
 
     private void register(ApiCaller caller, String host, List<HealthCheck> checks) {
-        InstanceSpec.Builder draft = InstanceSpec.builder(KEY)
+        registrations.register(caller, null, draft(host, checks), Condition.NONE, 0).join();
+    }
+
+    private static InstanceSpec.Builder draft(String host, List<HealthCheck> checks) {
+        return InstanceSpec.builder(KEY)
                 .endpoints(List.of(new Endpoint("", "tcp://" + host + ":80")))
                 .checks(checks);
-        registrations.register(caller, null, draft, Condition.NONE, 0).join();
     }
 
     private void update(ApiCaller caller) {
