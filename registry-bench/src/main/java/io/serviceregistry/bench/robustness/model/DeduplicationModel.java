@@ -2,6 +2,7 @@ package io.serviceregistry.bench.robustness.model;
 
 import io.serviceregistry.bench.robustness.model.ModelCommandResult.ResponseInfo;
 import io.serviceregistry.bench.robustness.model.ModelState.RequestKey;
+import io.serviceregistry.proto.log.v1.Check;
 import io.serviceregistry.proto.log.v1.ClientRecord;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
 import io.serviceregistry.proto.log.v1.Outcome;
@@ -37,11 +38,21 @@ record DeduplicationModel(ModelState state) {
     }
 
     private static LoggedCommand payload(LoggedCommand command) {
-        return command.toBuilder()
-                .clearRequest()
-                .clearCaller()
-                .clearNotAfterMillis()
-                .build();
+        LoggedCommand.Builder payload =
+                command.toBuilder().clearRequest().clearCaller().clearNotAfterMillis();
+        if (command.getRegister().hasSpec()) {
+            payload.getRegisterBuilder().getSpecBuilder().getChecksBuilderList().forEach(DeduplicationModel::unconfine);
+        }
+        if (command.getUpdate().hasChecks()) {
+            payload.getUpdateBuilder().getChecksBuilder().getChecksBuilderList().forEach(DeduplicationModel::unconfine);
+        }
+        return payload.build();
+    }
+
+    private static void unconfine(Check.Builder check) {
+        if (check.hasProbe()) {
+            check.getProbeBuilder().clearConfinedTo();
+        }
     }
 
     /** Evicts the stored results that are older than the deduplication window (step 3 of an entry in docs/internals/model.md). */

@@ -23,6 +23,11 @@ public interface Command extends Fingerprint.Part {
         return this;
     }
 
+    /** Returns this command without the fields that the receiving node adds, which may differ between the attempts of a request. */
+    default Command asRequested() {
+        return this;
+    }
+
     /** Returns the permission that the caller needs, or null for a command that only nodes issue. */
     default @Nullable RequiredPermission requiredPermission() {
         return null;

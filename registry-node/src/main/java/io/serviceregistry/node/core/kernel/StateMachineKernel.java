@@ -142,7 +142,9 @@ public final class StateMachineKernel {
     }
 
     private static long fingerprint(LoggedCommand logged, int level) {
-        return new Fingerprint(0).add(logged.command().asAppliedAt(level)).value();
+        return new Fingerprint(0)
+                .add(logged.command().asAppliedAt(level).asRequested())
+                .value();
     }
 
     private void removeExpired(EndDue command) {

@@ -24,6 +24,7 @@ import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -200,7 +202,9 @@ class ProbeAuthorizerTest {
 
         allow(AccessVerb.REGISTER);
         register(from("192.0.2.1"), "192.0.2.1", PROBED);
-        assertThat(barriers).as("an unconfined probe that may have been removed").hasValue(3);
+        assertThat(barriers)
+                .as("an unconfined probe that may have been removed")
+                .hasValue(3);
     }
 
     @Test
@@ -215,13 +219,32 @@ class ProbeAuthorizerTest {
     @Test
     void aRegistrationOnBehalfOfACallerNeedsOneLinearizableRead() {
         enforceAt(FeatureLevel.NEWEST);
-        RegisterInstance command = new RegisterInstance(draft("web.example", PROBED).build(), Condition.NONE, 0);
+        RegisterInstance command =
+                new RegisterInstance(draft("web.example", PROBED).build(), Condition.NONE, 0);
 
         registrations
                 .registerOnBehalf(from("192.0.2.1"), "register", command.requiredPermission(), null, command)
                 .join();
 
         assertThat(barriers).hasValue(1);
+        assertThat(confinement()).containsExactly("192.0.2.1");
+    }
+
+    @Test
+    void aRetryFromAnotherAddressGetsTheFirstResult() {
+        enforceAt(FeatureLevel.NEWEST);
+        RequestId registration = new RequestId("app", 1, 1, RequestId.ISSUED_UNKNOWN);
+        RequestId change = new RequestId("app", 2, 1, RequestId.ISSUED_UNKNOWN);
+        UpdateInstance update = new UpdateInstance(KEY, 0, 0, null, null, PROBED, 0);
+        Function<String, List<?>> attempt = address -> List.of(
+                registrations
+                        .register(from(address), registration, draft("web.example", PROBED), Condition.NONE, 0)
+                        .join(),
+                registrations.update(from(address), change, update).join());
+
+        List<?> first = attempt.apply("192.0.2.1");
+
+        assertThat(attempt.apply("192.0.2.2")).isEqualTo(first);
         assertThat(confinement()).containsExactly("192.0.2.1");
     }
 
@@ -242,7 +265,9 @@ class ProbeAuthorizerTest {
     }
 
     private void register(ApiCaller caller, String host, List<HealthCheck> checks) {
-        registrations.register(caller, null, draft(host, checks), Condition.NONE, 0).join();
+        registrations
+                .register(caller, null, draft(host, checks), Condition.NONE, 0)
+                .join();
     }
 
     private static InstanceSpec.Builder draft(String host, List<HealthCheck> checks) {

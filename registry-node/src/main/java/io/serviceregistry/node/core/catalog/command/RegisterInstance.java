@@ -1,6 +1,8 @@
 package io.serviceregistry.node.core.catalog.command;
 
+import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
@@ -53,6 +55,17 @@ public record RegisterInstance(InstanceSpec spec, Condition condition, long prev
         return expectedRevision != 0 && featureLevel < FeatureLevel.CONDITIONAL_REGISTRATION
                 ? new RegisterInstance(spec, condition, previousLeaseId)
                 : this;
+    }
+
+    @Override
+    public Command asRequested() {
+        return requiredLevel() < FeatureLevel.CONFINED_PROBES
+                ? this
+                : new RegisterInstance(
+                        spec.withChecks(HealthCheck.mapProbes(spec.checks(), ProbeSpec::unconfined)),
+                        condition,
+                        previousLeaseId,
+                        expectedRevision);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
@@ -60,6 +61,21 @@ public record UpdateInstance(
         return Math.max(
                 checks == null ? FeatureLevel.FIRST : HealthCheck.requiredLevel(checks),
                 origin == null ? FeatureLevel.FIRST : FeatureLevel.PROBES);
+    }
+
+    @Override
+    public Command asRequested() {
+        return checks == null
+                ? this
+                : new UpdateInstance(
+                        key,
+                        leaseId,
+                        expectedRevision,
+                        status,
+                        metadata,
+                        HealthCheck.mapProbes(checks, ProbeSpec::unconfined),
+                        weight,
+                        origin);
     }
 
     @Override
