@@ -34,7 +34,7 @@ class ConnectionAgeClusterTest {
         node = new NodeWithLowLimits(
                 directory,
                 new PortLimits(100, 100, 100, 100, 100, 1 << 20, never, never, never),
-                "  connection-age: " + AGE.toSeconds() + "s\n");
+                "  connection-age: " + AGE.toSeconds() + "s\n  reload-every: 200ms\n");
     }
 
     @AfterAll
@@ -92,6 +92,20 @@ class ConnectionAgeClusterTest {
                 connection.awaitClose();
             }
         }
+        node.assertServesOthers();
+    }
+
+    @Test
+    void closesOnlyThoseHttpConnectionsWhoseCaWasRemoved() throws Exception {
+        RawConnection trusted = node.dialAsMember(PortType.HTTP).handshake();
+        RawConnection removed = node.dialWithOtherCa(PortType.HTTP).handshake();
+        removed.openStream(NodeWithLowLimits.path(PortType.HTTP));
+
+        node.trustOnlyItsOwnCa();
+
+        assertThat(removed.nextGoAway()).isZero();
+        removed.awaitClose();
+        trusted.ping();
         node.assertServesOthers();
     }
 

@@ -52,6 +52,7 @@ final class NodeWithLowLimits implements AutoCloseable {
     };
 
     private final TestCertificateAuthority authority = new TestCertificateAuthority();
+    private final NodeTlsFiles files;
     private final PortQuotas quotas;
     private final InProcessCluster nodes;
     private final TlsTestClient member;
@@ -65,7 +66,8 @@ final class NodeWithLowLimits implements AutoCloseable {
     NodeWithLowLimits(Path directory, PortLimits limits, String tlsKeys) throws Exception {
         this.member = new TlsTestClient(authority.node("test", "n2"), authority);
         this.quotas = PortQuotas.of(limits, limits, new SystemClock());
-        String tls = NodeTlsFiles.issued(directory, authority, "test", "n1").section(NodeTlsMode.ACCEPT) + tlsKeys;
+        this.files = NodeTlsFiles.issued(directory, authority, "test", "n1");
+        String tls = files.section(NodeTlsMode.ACCEPT) + tlsKeys;
         this.nodes = new InProcessCluster(
                 1, directory.resolve("data"), InProcessCluster.QUICK_STOP + tls, id -> new NodeTestHooks() {
                     @Override
@@ -112,6 +114,20 @@ final class NodeWithLowLimits implements AutoCloseable {
                                 .notAfter(expiry)),
                         authority)
                 .dial(nodes.port("n1", port), "TLSv1.3");
+    }
+
+    /** Connects with a client certificate of another CA, which the node trusts until {@link #trustOnlyItsOwnCa}. */
+    RawConnection dialWithOtherCa(PortType port) throws Exception {
+        TestCertificateAuthority other = new TestCertificateAuthority();
+        files.trust(authority, other);
+        TlsTestClient client =
+                new TlsTestClient(other.issue(TestCertificateAuthority.request("spiffe://test/shop")), authority);
+        await().atMost(TIMEOUT).until(() -> client.isAccepted(nodes.port("n1", port), "TLSv1.3"));
+        return track(new RawConnection(client.dial(nodes.port("n1", port), "TLSv1.3")));
+    }
+
+    void trustOnlyItsOwnCa() throws IOException {
+        files.trust(authority);
     }
 
     /** Sends a GET request on a new HTTP/1.1 connection, and returns the raw response. */

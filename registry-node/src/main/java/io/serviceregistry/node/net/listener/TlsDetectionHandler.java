@@ -10,6 +10,7 @@ import io.serviceregistry.node.net.tls.TlsHandshakeMonitor;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSession;
 
 /**
  * Detects TLS or plaintext from the first byte of a connection, so that one port can serve both. Closes a plaintext connection if
@@ -32,6 +33,9 @@ public abstract class TlsDetectionHandler extends ChannelInboundHandlerAdapter {
      */
     protected abstract void addProtocolHandlers(ChannelHandlerContext ctx, boolean encrypted);
 
+    /** Called on the event loop after a handshake in which the client has identified itself with a certificate. */
+    protected void onClientCertificate(Channel channel, SSLSession session) {}
+
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
@@ -47,9 +51,11 @@ public abstract class TlsDetectionHandler extends ChannelInboundHandlerAdapter {
             SslHandler tls = ctx.pipeline().get(SslHandler.class);
             tls.handshakeFuture().addListener(handshake -> {
                 if (handshake.isSuccess()) {
-                    handshakes
-                            .findLifetime(tls.engine().getSession())
-                            .ifPresent(time -> closeAfter(ctx.channel(), time));
+                    SSLSession session = tls.engine().getSession();
+                    handshakes.findLifetime(session).ifPresent(time -> {
+                        closeAfter(ctx.channel(), time);
+                        onClientCertificate(ctx.channel(), session);
+                    });
                 } else {
                     handshakes.failed(connection, handshake.cause());
                 }
@@ -73,7 +79,7 @@ public abstract class TlsDetectionHandler extends ChannelInboundHandlerAdapter {
      * grace period. gRPC and Armeria would otherwise wait forever for a long-lived call, and gRPC no longer enforces the maximum connection
      * age once it has sent GOAWAY.
      */
-    private void closeAfter(Channel channel, Duration time) {
+    protected final void closeAfter(Channel channel, Duration time) {
         runAfter(channel, time, () -> {
             var unused = channel.close();
         });

@@ -9,11 +9,13 @@ import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.time.Clock;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -103,6 +105,22 @@ public final class NodeTls {
      */
     public Duration connectionGrace() {
         return config.connectionAge().dividedBy(GRACE_DIVISOR);
+    }
+
+    /** Returns true if the current {@code tls.ca} accepts the client certificate of a session. Must not be called if TLS is off. */
+    public boolean trustsClient(SSLSession session) {
+        try {
+            X509Certificate[] chain = Stream.of(session.getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toArray(X509Certificate[]::new);
+            Objects.requireNonNull(certificates)
+                    .current()
+                    .clientRoots()
+                    .checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+            return true;
+        } catch (SSLPeerUnverifiedException | CertificateException e) {
+            return false;
+        }
     }
 
     public TlsHandshakeMonitor handshakes() {

@@ -3,6 +3,7 @@ package io.serviceregistry.node.net.tls;
 import io.netty.handler.ssl.SslContext;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,5 +19,6 @@ record NodeTlsContexts(
         SSLContext forNodes,
         SSLContext forClients,
         @Nullable SslContext boringSsl,
+        X509TrustManager clientRoots,
         KeyManagerFactory keys,
         CertificateExpiry expiry) {}

@@ -90,13 +90,14 @@ record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
             own.setKeyEntry("node", privateKey, NO_PASSWORD, chain);
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             keys.init(own, NO_PASSWORD);
-            TrustManager clientRoots = TrustedRoots.trustManager(ca);
+            X509TrustManager clientRoots = TrustedRoots.trustManager(ca);
             return new NodeTlsContexts(
                     context(keys, new NodeTrustVerifier(TrustedRoots.trustManager(nodesCa), names, handshakes)),
                     context(keys, clientRoots),
                     provider == TlsProvider.BORINGSSL
                             ? BoringSslContextFactory.create(privateKey, chain, clientRoots)
                             : null,
+                    clientRoots,
                     keys,
                     CertificateExpiry.of(this));
         } catch (GeneralSecurityException | IOException | RuntimeException e) {
