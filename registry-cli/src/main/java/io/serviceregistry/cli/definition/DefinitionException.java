@@ -1,12 +1,14 @@
 package io.serviceregistry.cli.definition;
 
+import io.serviceregistry.cli.text.ErrorExcerpt;
+
 /** Thrown if an instance definition is invalid. The one-line message gives the location, the value, and the expected form. */
 public final class DefinitionException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** Creates an exception for an error at a location such as {@code web.yaml:12}. */
     public DefinitionException(String location, String error) {
-        super(location + ": " + error);
+        super(location + ": " + ErrorExcerpt.of(error));
     }
 
     private DefinitionException(String message) {

@@ -74,7 +74,8 @@ public final class DefinitionReader {
      */
     public static void rejectConsulFormat(YamlMapping root) {
         Optional<YamlValue> entries = root.peek("services").or(() -> root.peek("service"));
-        for (YamlValue entry : entries.map(value -> value.list(MAX_INSTANCES)).orElse(List.of())) {
+        for (YamlValue entry :
+                entries.map(value -> value.list(Integer.MAX_VALUE)).orElse(List.of())) {
             if (!entry.isText() && !entry.isList()) {
                 YamlMapping keys = new YamlMapping(entry);
                 if (keys.peek("name").isPresent() && keys.peek("service").isEmpty()) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import io.serviceregistry.cli.text.SecretRedactor;
 import java.io.IOException;
@@ -20,8 +21,15 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
 /** Parses YAML or JSON into {@link YamlValue}s. Uses the streaming parser, as Jackson's tree drops line numbers and turns 1.10 into 1.1. */
 public final class YamlOrJsonParser {
     private static final int MAX_DEPTH = 16; // the format needs six levels
-    private static final JsonFactory JSON = new JsonFactory();
-    private static final JsonFactory YAML = new YamlEventParser.Factory();
+    /** Maximum number of tokens in a file. The densest real definitions of the maximum size have about half as many. */
+    static final int MAX_FILE_TOKENS = 1_000_000;
+
+    /** Maximum number of tokens in a request, which defines one instance. */
+    static final int MAX_REQUEST_TOKENS = 32_768;
+
+    private static final JsonFactory REQUEST = limited(new JsonFactory(), MAX_REQUEST_TOKENS);
+    private static final JsonFactory JSON = limited(new JsonFactory(), MAX_FILE_TOKENS);
+    private static final JsonFactory YAML = limited(new YamlEventParser.Factory(), MAX_FILE_TOKENS);
 
     private final JsonParser parser;
     private final IntFunction<String> lineLocation;
@@ -29,6 +37,11 @@ public final class YamlOrJsonParser {
 
     /** Null if the text must be a single document without references. */
     private final @Nullable YamlAnchors anchors;
+
+    /** The values of one line share their location, which is larger than most values. */
+    private String lastLocation = "";
+
+    private int lastLine = Integer.MIN_VALUE;
 
     private YamlOrJsonParser(
             JsonParser parser,
@@ -43,7 +56,8 @@ public final class YamlOrJsonParser {
 
     /** Parses JSON that does not come from a file, such as a request body. */
     public static YamlValue json(String location, String text) {
-        return read(JSON, text, line -> location, new DefinitionLinter(), null).get(0);
+        return read(REQUEST, text, line -> location, new DefinitionLinter(), null)
+                .get(0);
     }
 
     /** Parses the JSON text of a file, whatever its name. */
@@ -70,6 +84,11 @@ public final class YamlOrJsonParser {
         } catch (DefinitionException notJson) {
             return read(YAML, text, line -> name + ":" + line, linter, anchors);
         }
+    }
+
+    private static JsonFactory limited(JsonFactory format, int maxTokens) {
+        return format.setStreamReadConstraints(
+                StreamReadConstraints.builder().maxTokenCount(maxTokens).build());
     }
 
     private static JsonFactory formatOf(Path file) {
@@ -104,6 +123,9 @@ public final class YamlOrJsonParser {
     /** Returns the parser's error message without the offending token, which may be a secret, and without Jackson's configuration hints. */
     private static String syntaxError(JsonProcessingException e) {
         return SecretRedactor.message(e.getOriginalMessage())
+                .replaceFirst(
+                        "^Token count .*allowed \\((\\d+).*",
+                        "too many values (expected: at most $1 names, values and brackets)")
                 .replaceFirst("(?s)^Unrecognized token '.*?':", "Text without quotes:")
                 .replaceFirst("(?s): enable `.*| \\(not recognized as one .*", "");
     }
@@ -211,6 +233,11 @@ public final class YamlOrJsonParser {
     }
 
     private String location() {
-        return lineLocation.apply(parser.currentTokenLocation().getLineNr());
+        int line = parser.currentTokenLocation().getLineNr();
+        if (line != lastLine) {
+            lastLine = line;
+            lastLocation = lineLocation.apply(line);
+        }
+        return lastLocation;
     }
 }

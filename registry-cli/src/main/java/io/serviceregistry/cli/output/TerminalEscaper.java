@@ -9,6 +9,8 @@ import java.util.stream.Collectors;
 public final class TerminalEscaper {
     private static final Pattern ESCAPED = Pattern.compile("[\\p{C}\\p{Z}&&[^ ]]");
 
+    private static final Pattern ESCAPED_IN_YAML = Pattern.compile("[\\p{C}\\p{Z}&&[^ \\t\\n]]");
+
     private TerminalEscaper() {}
 
     /** Returns the text as a single line that is safe to print to a terminal. */
@@ -21,6 +23,19 @@ public final class TerminalEscaper {
         return ESCAPED.matcher(json.toString())
                 .replaceAll(found ->
                         found.group().chars().mapToObj("\\\\u%04x"::formatted).collect(Collectors.joining()));
+    }
+
+    /** Returns true if a string has characters that {@link #yaml} escapes. */
+    public static boolean needsYamlEscapes(String string) {
+        return ESCAPED_IN_YAML.matcher(string).find();
+    }
+
+    /** Returns YAML that is safe to review. Every string that {@linkplain #needsYamlEscapes needs escapes} must be in double quotes. */
+    public static String yaml(String yaml) {
+        return ESCAPED_IN_YAML
+                .matcher(yaml)
+                .replaceAll(found -> (found.group().length() == 1 ? "\\\\u%04X" : "\\\\U%08X")
+                        .formatted(found.group().codePointAt(0)));
     }
 
     private static String escapeCharacter(String character) {

@@ -41,7 +41,7 @@ public final class ApplyFileReader {
     private static final int MAX_DEPTH = 16;
 
     /** Maximum number of resources: the highest possible {@code kv.max-keys}. */
-    private static final int MAX_RESOURCES = 200_000;
+    static final int MAX_RESOURCES = 200_000;
 
     private final DefinitionLinter linter = new DefinitionLinter();
     private final List<YamlMapping> documents = new ArrayList<>();

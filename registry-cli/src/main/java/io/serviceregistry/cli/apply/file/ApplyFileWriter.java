@@ -2,6 +2,7 @@ package io.serviceregistry.cli.apply.file;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
@@ -12,12 +13,16 @@ import io.serviceregistry.cli.apply.KeyResource;
 import io.serviceregistry.cli.apply.ManagedResource;
 import io.serviceregistry.cli.apply.QuotaResource;
 import io.serviceregistry.cli.definition.DefinitionException;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.HumanDuration;
+import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.Probe;
 import io.serviceregistry.client.Rule;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -77,8 +82,20 @@ public final class ApplyFileWriter {
         return add("grants", grant((GrantResource) resource), resource);
     }
 
-    /** Returns the text of each file by its name. */
+    /**
+     * Returns the text of each file by its name.
+     *
+     * @throws CliException if there are more entries than a set can have
+     */
     public Map<String, String> files() throws IOException {
+        int count = sections.values().stream().mapToInt(List::size).sum();
+        if (count > ApplyFileReader.MAX_RESOURCES) {
+            throw new CliException(
+                    CliExitCode.USAGE,
+                    "USAGE",
+                    count + " entries (expected: at most " + ApplyFileReader.MAX_RESOURCES
+                            + " in a set; export several sets with --service and --keys)");
+        }
         Map<String, String> files = new LinkedHashMap<>();
         for (Map.Entry<String, List<ObjectNode>> section : sections.entrySet()) {
             Iterator<ObjectNode> entries = section.getValue().iterator();
@@ -118,7 +135,22 @@ public final class ApplyFileWriter {
     }
 
     private static String yaml(String key, Object value) throws IOException {
-        return YAML.writeValueAsString(Map.of(key, value));
+        StringWriter text = new StringWriter();
+        try (YAMLGenerator yaml = YAML.getFactory().createGenerator(text)) {
+            YAML.writeValue(
+                    new JsonGeneratorDelegate(yaml, false) {
+                        @Override
+                        public void writeString(String string) throws IOException {
+                            // Only a string in double quotes can have escapes.
+                            yaml.configure(
+                                    YAMLGenerator.Feature.LITERAL_BLOCK_STYLE,
+                                    !TerminalEscaper.needsYamlEscapes(string));
+                            super.writeString(string);
+                        }
+                    },
+                    Map.of(key, value));
+        }
+        return TerminalEscaper.yaml(text.toString());
     }
 
     private static ObjectNode key(KeyResource key) {

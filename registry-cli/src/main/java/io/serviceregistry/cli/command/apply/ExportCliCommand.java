@@ -122,8 +122,9 @@ public final class ExportCliCommand extends CliCommand {
                 }
             }
         }
+        Map<String, String> files = writer.files();
         Files.createDirectories(directory);
-        for (Map.Entry<String, String> file : writer.files().entrySet()) {
+        for (Map.Entry<String, String> file : files.entrySet()) {
             AtomicOutputFile.at(directory.resolve(file.getKey()), false)
                     .write(temporary -> Files.writeString(temporary, file.getValue(), StandardOpenOption.SYNC));
         }
