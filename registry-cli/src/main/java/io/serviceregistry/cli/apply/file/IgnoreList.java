@@ -1,11 +1,11 @@
 package io.serviceregistry.cli.apply.file;
 
 import io.serviceregistry.cli.definition.DefinitionException;
+import io.serviceregistry.cli.text.Glob;
 import io.serviceregistry.cli.text.UserTextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.PatternSyntaxException;
@@ -15,7 +15,10 @@ final class IgnoreList {
 
     static final String FILE_NAME = ".registryignore";
 
-    private record Entry(PathMatcher glob, boolean onlyDirectories, boolean wildcard) {}
+    /** Maximum length of a pattern, which is that of a path on Linux. */
+    private static final int MAX_LENGTH = 4_096;
+
+    private record Entry(Glob glob, boolean onlyDirectories, boolean wildcard) {}
 
     private final Path top;
     private final List<Entry> entries = new ArrayList<>();
@@ -45,7 +48,8 @@ final class IgnoreList {
     }
 
     private boolean covers(Entry entry, Path path) {
-        return entry.glob().matches(top.relativize(path)) && (!entry.onlyDirectories() || Files.isDirectory(path));
+        return entry.glob().matches(top.relativize(path).toString())
+                && (!entry.onlyDirectories() || Files.isDirectory(path));
     }
 
     private void add(String line, String location) {
@@ -55,14 +59,14 @@ final class IgnoreList {
         if (line.startsWith("!")) {
             throw new DefinitionException(location, "a negation (expected: only patterns to ignore)");
         }
+        if (line.length() > MAX_LENGTH) {
+            throw new DefinitionException(
+                    location, "too long (expected: a pattern of at most " + MAX_LENGTH + " characters)");
+        }
         String pattern = line.replaceFirst("/$", "");
         String fromTop = pattern.contains("/") ? pattern.replaceFirst("^\\.?/", "") : "**/" + pattern;
-        String glob = fromTop.replace("{", "\\{").replace("[^", "[!").replace("**/", "{**/,}");
         try {
-            entries.add(new Entry(
-                    top.getFileSystem().getPathMatcher("glob:" + glob),
-                    line.endsWith("/"),
-                    pattern.matches(".*[*?\\[][^/]*")));
+            entries.add(new Entry(new Glob(fromTop), line.endsWith("/"), pattern.matches(".*[*?\\[][^/]*")));
         } catch (PatternSyntaxException e) {
             throw new DefinitionException(location, "invalid pattern: " + e.getDescription());
         }

@@ -20,6 +20,7 @@ import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.HumanDuration;
 import io.serviceregistry.cli.output.TerminalEscaper;
+import io.serviceregistry.cli.text.Glob;
 import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.internal.CidrBlock;
@@ -40,7 +41,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -173,14 +173,14 @@ final class KubeBridgeRunner {
         List<CidrBlock> networks = stripped(options.allowedNetworks).stream()
                 .map(text -> CidrBlock.parse(text).orElseThrow(() -> invalid("--allow-cidr", text, CidrBlock.SYNTAX)))
                 .toList();
-        List<Pattern> patterns = new ArrayList<>();
+        List<Glob> patterns = new ArrayList<>();
         for (String glob : stripped(options.createPatterns)) {
             require(
                     glob.matches("[A-Za-z0-9._*-]+"),
                     "--create-services",
                     glob,
                     "a service name, in which * matches any text");
-            patterns.add(Pattern.compile(glob.replace(".", "\\.").replaceAll("\\*+", ".*")));
+            patterns.add(new Glob(glob));
         }
         if (!patterns.isEmpty() && networks.isEmpty()) {
             throw usage("--create-services needs --allow-cidr");

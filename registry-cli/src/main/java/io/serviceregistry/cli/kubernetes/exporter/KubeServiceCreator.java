@@ -98,8 +98,8 @@ public final class KubeServiceCreator implements CopyDirection {
             }
         });
         changed.stream()
-                .filter(service -> settings.export().createPatterns().stream()
-                        .anyMatch(pattern -> pattern.matcher(service).matches()))
+                .filter(service ->
+                        settings.export().createPatterns().stream().anyMatch(pattern -> pattern.matches(service)))
                 .forEach(service -> refresh(
                         new KubeName(kubeNamespace, service), KubeExporter.instancesOf(registry, namespace, service)));
     }

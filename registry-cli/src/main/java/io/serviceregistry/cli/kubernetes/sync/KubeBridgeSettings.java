@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.kubernetes.sync;
 
+import io.serviceregistry.cli.text.Glob;
 import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.internal.CidrBlock;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +43,7 @@ public record KubeBridgeSettings(
      */
     public record Export(
             List<CidrBlock> allowedNetworks,
-            List<Pattern> createPatterns,
+            List<Glob> createPatterns,
             String createNamespace,
             @Nullable Istio istio) {
         public boolean isEnabled() {

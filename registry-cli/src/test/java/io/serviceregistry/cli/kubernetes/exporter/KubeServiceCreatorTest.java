@@ -14,6 +14,7 @@ import io.serviceregistry.cli.kubernetes.sync.KubeBridgeInbox;
 import io.serviceregistry.cli.kubernetes.sync.KubeBridgeSettings;
 import io.serviceregistry.cli.kubernetes.sync.SkippedObjectLog;
 import io.serviceregistry.cli.testkit.ManualClock;
+import io.serviceregistry.cli.text.Glob;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
@@ -23,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -32,8 +32,8 @@ class KubeServiceCreatorTest {
     @Test
     void createsNoMoreServicesThanTheLimit() throws IOException, InterruptedException {
         KubeBridgeSettings base = KubeFixtures.SETTINGS;
-        var export = new KubeBridgeSettings.Export(
-                base.export().allowedNetworks(), List.of(Pattern.compile("pay.*")), "shop", null);
+        var export =
+                new KubeBridgeSettings.Export(base.export().allowedNetworks(), List.of(new Glob("pay*")), "shop", null);
         var settings = new KubeBridgeSettings(
                 "prod", base.kubeNamespaces(), "default", Map.of(), export, Duration.ZERO, Duration.ZERO);
         KubeBridgeInbox inbox = new KubeBridgeInbox();
