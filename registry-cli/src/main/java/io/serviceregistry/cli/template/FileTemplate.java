@@ -1,14 +1,15 @@
 package io.serviceregistry.cli.template;
 
-import com.samskivert.mustache.BasicCollector;
 import com.samskivert.mustache.Mustache;
 import com.samskivert.mustache.MustacheException;
 import com.samskivert.mustache.Template;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.text.ErrorExcerpt;
 import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.ViewQuery;
+import java.io.StringWriter;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -44,18 +44,12 @@ public final class FileTemplate {
             .strictSections(true)
             .nullValue(InstanceTemplateVariables.PLACEHOLDER)
             // {{.}} on a whole instance or endpoint renders as the placeholder.
-            .withFormatter(value -> value instanceof Map ? InstanceTemplateVariables.PLACEHOLDER : value.toString())
-            .withCollector(
-                    new BasicCollector() { // only maps and lists; the default calls methods by reflection
-                        @Override
-                        public <K, V> Map<K, V> createFetcherCache() {
-                            return new ConcurrentHashMap<>();
-                        }
-                    });
+            .withFormatter(value -> value instanceof Map ? InstanceTemplateVariables.PLACEHOLDER : value.toString());
 
     private final String source;
     private final Map<String, TemplateSectionQuery> sections = new LinkedHashMap<>();
     private final Set<String> names = new HashSet<>();
+    private final TemplateLimits limits = new TemplateLimits(this::invalid);
     private final Template template;
 
     /**
@@ -69,8 +63,9 @@ public final class FileTemplate {
         MustacheTagChecker.findBroken(text, InstanceTemplateVariables::has).ifPresent(broken -> {
             throw invalid(broken);
         });
+        limits.checkDepth(text);
         try {
-            this.template = COMPILER.compile(expandClosingTags(text));
+            this.template = COMPILER.withCollector(limits).compile(expandClosingTags(text));
         } catch (MustacheException | IndexOutOfBoundsException e) {
             throw invalid(String.valueOf(e.getMessage()));
         }
@@ -92,7 +87,8 @@ public final class FileTemplate {
         return List.copyOf(sections.values());
     }
 
-    String render(Function<TemplateSectionQuery, TemplateSectionInstances> selections, Consumer<String> warnings) {
+    synchronized String render(
+            Function<TemplateSectionQuery, TemplateSectionInstances> selections, Consumer<String> warnings) {
         Map<String, Object> services = new HashMap<>();
         sections.forEach((section, query) -> {
             TemplateSectionInstances selection = selections.apply(query);
@@ -103,7 +99,9 @@ public final class FileTemplate {
                             : InstanceTemplateVariables.of(selection.healthy(), selection.origin(), names, warnings));
         });
         try {
-            return template.execute(services);
+            StringWriter output = limits.start();
+            template.execute(services, output);
+            return output.toString();
         } catch (MustacheException.Context e) {
             throw invalid("line " + e.lineNo + ": '" + e.key + "' (expected: within a section "
                     + (e.key.equals(ServiceTemplateVariables.INSTANCES)
@@ -128,7 +126,7 @@ public final class FileTemplate {
     }
 
     private CliException invalid(String what) {
-        return new CliException(CliExitCode.USAGE, "BAD_TEMPLATE", source + ": " + what);
+        return new CliException(CliExitCode.USAGE, "BAD_TEMPLATE", source + ": " + ErrorExcerpt.of(what));
     }
 
     private final class TagVisitor implements Mustache.Visitor {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  */
 final class MustacheTagChecker {
     private static final Pattern TOKEN = Pattern.compile(
-            "(?s)\\{\\{!.*?}}|(?<delimiters>\\{\\{=)|\\{\\{[^{}]*+}}"
+            "(?s)\\{\\{!.*?(?:}}|\\z)|(?<delimiters>\\{\\{=)|\\{\\{[^{}]*+}}"
                     + "|(?<open>\\{\\{?)[ \\t]*+(?<sigil>[#^/&]?)[ \\t]*+(?<name>[A-Za-z.-][\\w.-]*+)(?<rest>[^{}\\r\\n]*+)(?<close>}{0,2})");
     private static final int MAX_SHOWN = 40;
 

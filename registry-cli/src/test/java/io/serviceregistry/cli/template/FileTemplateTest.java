@@ -264,6 +264,28 @@ class FileTemplateTest {
         assertThat(rendering.tryRender()).contains(Map.of(Path.of("f"), "ab"));
     }
 
+    @Test
+    void limitsTheDepthOfSectionsWithAnyDelimiters() {
+        for (String text : List.of(
+                "{{#service a}}".repeat(150_000) + "{{/service}}".repeat(150_000),
+                "{{=<% %>=}}" + "<%^tags%>".repeat(150_000) + "<%/tags%>".repeat(150_000))) {
+            assertThatThrownBy(() -> new FileTemplate("t", text, ""))
+                    .isInstanceOf(CliException.class)
+                    .hasMessageContaining("nested too deeply");
+        }
+    }
+
+    @Test
+    void limitsTheWorkAndTheOutputOfNestedSections() {
+        InstanceSpec[] two = {InstanceSpec.of("pay", "1", "http://h:1"), InstanceSpec.of("pay", "2", "http://h:2")};
+        String open = "{{#service pay}}".repeat(40);
+        String close = "{{/service pay}}".repeat(40);
+
+        assertThatThrownBy(() -> renderEach(open + close, two)).hasMessageContaining("repeat too often");
+        assertThatThrownBy(() -> renderEach(open + "x".repeat(1 << 20) + close, two))
+                .hasMessageContaining("too large");
+    }
+
     private String renderEach(String body, InstanceSpec... instances) {
         return render(new FileTemplate("t", "{{#service pay}}" + body + "{{/service pay}}", ""), instances);
     }
