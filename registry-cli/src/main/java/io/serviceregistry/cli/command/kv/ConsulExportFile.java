@@ -1,8 +1,12 @@
 package io.serviceregistry.cli.command.kv;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -32,6 +36,18 @@ final class ConsulExportFile {
 
     private static final int MAX_KEYS = 200_000;
 
+    /** Maximum length of a string: the largest value in Base64 with line breaks, and room to report by how much a larger one is over. */
+    private static final int MAX_STRING_LENGTH = 4 * KeyResource.MAX_VALUE_BYTES;
+
+    /** Maximum number of fields of an entry. Consul's have at most nine. */
+    private static final int MAX_FIELDS = 64;
+
+    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(MAX_STRING_LENGTH)
+                    .build())
+            .build());
+
     private ConsulExportFile() {}
 
     static ObjectNode toJson(StoredKey entry) {
@@ -53,8 +69,7 @@ final class ConsulExportFile {
      */
     static List<StoredKey> read(InputStream in, String prefix) throws IOException {
         Map<String, StoredKey> entries = new LinkedHashMap<>();
-        try (JsonParser parser =
-                new ObjectMapper().createParser(in).enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)) {
+        try (JsonParser parser = JSON.createParser(in)) {
             if (parser.nextToken() != JsonToken.START_ARRAY) {
                 throw invalid("the file", "expected: a JSON array, as printed by 'consul kv export'");
             }
@@ -62,7 +77,7 @@ final class ConsulExportFile {
             for (int number = 1; parser.nextToken() != JsonToken.END_ARRAY; number++) {
                 String where = "entry " + number + " in line "
                         + parser.currentTokenLocation().getLineNr();
-                StoredKey entry = entry(parser.readValueAsTree(), prefix, where);
+                StoredKey entry = entry(readFields(parser, where), prefix, where);
                 entries.put(entry.key(), entry);
                 bytes += entry.value().length;
                 if (bytes > MAX_TOTAL_BYTES || entries.size() > MAX_KEYS) {
@@ -83,6 +98,30 @@ final class ConsulExportFile {
             throw invalid("the file", "not valid UTF-8 or UTF-16");
         }
         return List.copyOf(entries.values());
+    }
+
+    /** Reads the fields of an entry that an import uses. Nested content is skipped, so that an entry cannot become a large tree. */
+    private static JsonNode readFields(JsonParser parser, String where) throws IOException {
+        ObjectNode fields = JSON.createObjectNode();
+        if (!parser.isExpectedStartObjectToken()) {
+            return fields;
+        }
+        try {
+            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                if (fields.has(name)) {
+                    throw new JsonParseException(parser, "duplicate field");
+                }
+                if (fields.size() == MAX_FIELDS) {
+                    throw invalid(where, "expected: at most " + MAX_FIELDS + " fields");
+                }
+                boolean used = parser.nextToken().isScalarValue() && name.matches("(?i)key|flags|value");
+                fields.set(name, used ? JSON.readTree(parser) : JSON.createObjectNode());
+                parser.skipChildren();
+            }
+        } catch (StreamConstraintsException e) {
+            throw invalid(where, "too large or nested too deeply (expected: a value of at most 512 KiB)");
+        }
+        return fields;
     }
 
     private static StoredKey entry(JsonNode object, String prefix, String where) {

@@ -4,10 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.serviceregistry.cli.apply.KeyResource;
 import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.client.kv.StoredKey;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -51,5 +58,41 @@ class ConsulExportFileTest {
                 .isInstanceOf(CliException.class)
                 .hasMessageContaining(expected)
                 .hasMessageNotContaining("s3cret");
+    }
+
+    @Test
+    void readsAnExportOfTheMostKeysAndTheLargestValue() throws IOException {
+        byte[] largest = new byte[KeyResource.MAX_VALUE_BYTES];
+        String file = IntStream.range(0, 200_000)
+                .mapToObj(i -> i == 0
+                        ? new StoredKey("k".repeat(KeyResource.MAX_KEY_BYTES), largest, -1, 0, 0, 0)
+                        : new StoredKey("k" + i, new byte[1], 0, 0, 0, 0))
+                .map(key -> ConsulExportFile.toJson(key).toString())
+                .collect(Collectors.joining(",", "[", "]"));
+
+        List<StoredKey> read = readText(file);
+
+        assertThat(read).hasSize(200_000);
+        assertThat(read.get(0).value()).isEqualTo(largest);
+    }
+
+    @Test
+    void rejectsAnExportThatWasCutShort() {
+        for (int length = 0; length < EXPORT.strip().length(); length++) {
+            String torn = EXPORT.substring(0, length);
+            assertThatThrownBy(() -> readText(torn)).as(torn).hasMessageEndingWith("nothing was imported");
+        }
+    }
+
+    @Test
+    void buildsNoTreeOfALargeEntry() throws IOException {
+        assertThat(readText("[{\"key\": \"a\", \"value\": \"\", \"x\": [" + "{},".repeat(1 << 20) + "0]}]"))
+                .hasSize(1);
+        assertThatThrownBy(() -> readText("[{\"key\": \"a\", \"value\": \"" + "A".repeat(4 << 20) + "\"}]"))
+                .hasMessageStartingWith("entry 1 in line 1: too large");
+    }
+
+    private static List<StoredKey> readText(String file) throws IOException {
+        return ConsulExportFile.read(new ByteArrayInputStream(file.getBytes(StandardCharsets.UTF_8)), "");
     }
 }
