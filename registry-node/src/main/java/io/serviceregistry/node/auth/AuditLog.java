@@ -13,7 +13,9 @@ import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -137,9 +139,25 @@ public final class AuditLog {
 
     private void write(List<Line> lines) throws IOException {
         try (Writer out = open(config.file())) {
+            if (endsWithinLine(config.file())) {
+                out.append('\n');
+                // A failed write has already counted its lines. Otherwise the node stopped in the middle of one.
+                lost.add(failing ? 0 : 1);
+            }
             for (Line line : lines) {
                 out.append(json(line)).append('\n');
             }
+        }
+    }
+
+    /** Returns true if a full disk or a crash has cut off the last line, which would swallow the next one. */
+    private static boolean endsWithinLine(Path file) throws IOException {
+        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+            return false;
+        }
+        try (FileChannel channel = FileChannel.open(file)) {
+            ByteBuffer last = ByteBuffer.allocate(1);
+            return channel.read(last, Math.max(0, channel.size() - 1)) == 1 && last.get(0) != '\n';
         }
     }
 

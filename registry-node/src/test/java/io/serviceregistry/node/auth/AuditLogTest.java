@@ -57,6 +57,23 @@ class AuditLogTest {
     }
 
     @Test
+    void startsANewLineAfterAWriteThatWasCutShort() throws IOException {
+        log.add(caller("ana"), "torn", "OK", OptionalLong.empty());
+        log.flush();
+        String whole = Files.readString(file);
+        for (int length = 1; length < whole.length(); length++) {
+            Files.writeString(file, whole.substring(0, length));
+
+            log.add(caller("ana"), "after", "OK", OptionalLong.empty());
+            log.flush();
+
+            assertThat(Files.readAllLines(file))
+                    .containsExactly(whole.substring(0, length), whole.strip().replace("torn", "after"));
+            assertThat(log.lost()).isEqualTo(length);
+        }
+    }
+
+    @Test
     void rotatesAFullFile() {
         for (String what : List.of("x".repeat(16 << 10), "second")) {
             log.add(caller("ana"), what, "OK", OptionalLong.empty());
