@@ -2,6 +2,8 @@ package io.serviceregistry.node.migration.consul;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.serviceregistry.node.config.value.MessageEscaper;
@@ -16,11 +18,16 @@ import java.net.HttpURLConnection;
  * {@link ConsulApiException} if it returns an error.
  */
 record ConsulAgentClient(ExternalHttpClient http) {
-    private static final JsonMapper JSON = new JsonMapper();
 
     /** Maximum response size: about 20,000 instances of one service, or less if the heap is too small for their JSON tree. */
     private static final int MAX_BYTES =
             (int) Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 32);
+
+    /** Limits the tree too. Consul's responses have about nine bytes for each token, but a list of short tags has only four. */
+    private static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxTokenCount(MAX_BYTES / 6).build())
+            .build());
 
     /** The body of a Consul response and its {@code X-Consul-Index} header. */
     record Response(JsonNode json, String index) {}

@@ -6,8 +6,10 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.protocol.common.ExternalHttpClient;
@@ -31,6 +33,9 @@ record EurekaPeerClient(ExternalHttpClient http) {
 
     /** Maximum size of the response to a replication batch, which may contain an instance for each call. */
     private static final int MAX_RESPONSE_BYTES = 8 << 20;
+
+    /** Maximum number of tokens in the tree of one instance, or of the response to a batch. */
+    private static final int MAX_TREE_TOKENS = 131_072;
 
     private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
@@ -83,8 +88,9 @@ record EurekaPeerClient(ExternalHttpClient http) {
                             .toList();
         }
         List<Integer> statuses = new ArrayList<>();
-        try (InputStream response = responseBody(connection)) {
-            JSON.readTree(response.readNBytes(MAX_RESPONSE_BYTES))
+        try (InputStream response = responseBody(connection);
+                JsonParser json = JSON.createParser(response.readNBytes(MAX_RESPONSE_BYTES))) {
+            readTree(json)
                     .path("responseList")
                     .forEach(each -> statuses.add(each.path("statusCode").asInt()));
         }
@@ -106,11 +112,27 @@ record EurekaPeerClient(ExternalHttpClient http) {
             while (json.nextToken() != null) {
                 if (json.currentToken() == JsonToken.START_ARRAY && "instance".equals(json.currentName())) {
                     while (json.nextToken() == JsonToken.START_OBJECT) {
-                        instances.accept(JSON.readTree(json));
+                        instances.accept(readTree(json));
                     }
                 }
             }
         }
+    }
+
+    /** Reads one value. Jackson's own limit on tokens would apply to the whole list. */
+    private static JsonNode readTree(JsonParser json) throws IOException {
+        JsonNode tree = JSON.readTree(new JsonParserDelegate(json) {
+            private int tokens;
+
+            @Override
+            public JsonToken nextToken() throws IOException {
+                if (++tokens > MAX_TREE_TOKENS) {
+                    throw new IOException("a value in the response has more than " + MAX_TREE_TOKENS + " JSON tokens");
+                }
+                return super.nextToken();
+            }
+        });
+        return tree == null ? MissingNode.getInstance() : tree;
     }
 
     private static InputStream responseBody(HttpURLConnection connection) throws IOException {
