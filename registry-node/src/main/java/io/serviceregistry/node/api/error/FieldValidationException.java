@@ -9,6 +9,9 @@ public final class FieldValidationException extends RuntimeException {
     /** Maximum number of characters of an invalid value that the error repeats, which is enough to recognize it. */
     static final int MAX_VALUE_LENGTH = 100;
 
+    /** Maximum length of the path of a field, which may contain any name or key of the request. */
+    private static final int MAX_FIELD_LENGTH = 400;
+
     private final String field;
     private final String value;
     private final String displayValue;
@@ -27,11 +30,12 @@ public final class FieldValidationException extends RuntimeException {
 
     private FieldValidationException(String field, String value, String displayValue, String rule) {
         super(
-                MessageEscaper.escapeMessage(field) + ": " + displayValue + " (expected: " + rule + ')',
+                MessageEscaper.escapeMessage(truncate(field, MAX_FIELD_LENGTH)) + ": " + displayValue + " (expected: "
+                        + rule + ')',
                 null,
                 false,
                 false);
-        this.field = field;
+        this.field = truncate(field, MAX_FIELD_LENGTH);
         this.value = value;
         this.displayValue = displayValue;
         this.rule = rule;
@@ -70,6 +74,10 @@ public final class FieldValidationException extends RuntimeException {
     }
 
     private static String truncate(String value) {
-        return value.length() <= MAX_VALUE_LENGTH ? value : value.substring(0, MAX_VALUE_LENGTH) + "...";
+        return truncate(value, MAX_VALUE_LENGTH);
+    }
+
+    private static String truncate(String text, int maxLength) {
+        return text.length() <= maxLength ? text : text.substring(0, maxLength) + "...";
     }
 }

@@ -14,7 +14,6 @@ import com.linecorp.armeria.server.ServiceConfig;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,12 +25,6 @@ final class HttpErrorHandler implements ServerErrorHandler {
 
     private static final List<HttpMethod> METHODS = List.of(
             HttpMethod.GET, HttpMethod.HEAD, HttpMethod.POST, HttpMethod.PUT, HttpMethod.PATCH, HttpMethod.DELETE);
-
-    /**
-     * Matches a path with an unencoded instance id, such as {@code /heartbeat/us:http://10.0.0.7:8080}. It gets a 400, because a 404 would
-     * make the client register again.
-     */
-    private static final Pattern SLASH_AFTER_COLON = Pattern.compile(":[^/]*/");
 
     @Override
     public @Nullable HttpResponse onServiceException(ServiceRequestContext ctx, Throwable cause) {
@@ -61,13 +54,21 @@ final class HttpErrorHandler implements ServerErrorHandler {
         }
         String path = headers == null ? "" : RawRequestPath.unescape(headers.path());
         String request = headers == null ? "the request" : headers.method() + " " + path;
-        if (status.equals(HttpStatus.NOT_FOUND)
-                && SLASH_AFTER_COLON.matcher(path).find()) {
+        if (status.equals(HttpStatus.NOT_FOUND) && hasSlashAfterColon(path)) {
             return problem(
                     HttpStatus.BAD_REQUEST,
                     request + ": no such path; a name in a path must be percent-encoded, each / in it as %2F");
         }
         return problem(status, request + ": " + detail(status));
+    }
+
+    /**
+     * Returns true for a path with an unencoded instance id, such as {@code /heartbeat/us:http://10.0.0.7:8080}. It gets a 400, because a
+     * 404 would make the client register again.
+     */
+    private static boolean hasSlashAfterColon(String path) {
+        int colon = path.indexOf(':');
+        return colon >= 0 && colon < path.lastIndexOf('/');
     }
 
     /** Returns a 405 response. The allowed methods are found by looking up the path with each method. */

@@ -258,14 +258,19 @@ public final class UiDataRoutes implements HttpRoutes {
                         HttpCallerResolver.of(ctx),
                         ReadConsistencyParameters.LOCAL,
                         RequiredPermission.of(AccessVerb.DISCOVER, scan.scope()))
-                .thenCompose(from -> submit(from, scan)
+                .thenCompose(from -> submit(ctx, from, scan)
                         .thenCompose(body -> send(ctx, body.rows(), body.writer()))
                         .thenApply(response -> StalenessHeader.addTo(response, from)));
     }
 
-    private CompletableFuture<UiJson.Body> submit(AuthorizedReadView from, Scan scan) {
+    private CompletableFuture<UiJson.Body> submit(ServiceRequestContext ctx, AuthorizedReadView from, Scan scan) {
         try {
-            return CompletableFuture.supplyAsync(() -> scan.run(from), scans);
+            CompletableFuture<UiJson.Body> result = CompletableFuture.supplyAsync(() -> scan.run(from), scans);
+            // A completed future skips its task, so no scan starts for a client that has disconnected.
+            var unused = ctx.log()
+                    .whenComplete()
+                    .thenRun(() -> result.completeExceptionally(new TooManyWaitingReadsException(MAX_WAITING_SCANS)));
+            return result;
             // A pool that cannot start a thread throws OutOfMemoryError.
         } catch (RejectedExecutionException | OutOfMemoryError e) {
             return CompletableFuture.failedFuture(new TooManyWaitingReadsException(MAX_WAITING_SCANS));
