@@ -22,6 +22,7 @@ import io.serviceregistry.node.protocol.grpc.InstrumentedGrpcService;
 import io.serviceregistry.node.protocol.grpc.service.PublicGrpcServices;
 import io.serviceregistry.node.protocol.http.CrossOriginPolicy;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
+import io.serviceregistry.node.protocol.http.MemoryLimitedRequests;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.protocol.http.NodeHealthRoutes;
 import io.serviceregistry.node.protocol.http.ResponseCompression;
@@ -101,6 +102,7 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
         servers.addAll(http.build(
                 List.of(
                         new CrossOriginPolicy(node.roster, node.tls.mode(), config.ui()),
+                        new MemoryLimitedRequests(node.admission, node.threads.bodies()),
                         new MemoryLimitedResponses(node.responses),
                         new ResponseCompression(node.threads.compression())),
                 calls));

@@ -12,6 +12,7 @@ import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.auth.AuditLog;
 import io.serviceregistry.node.auth.AuthServices;
+import io.serviceregistry.node.auth.AuthenticationResult;
 import io.serviceregistry.node.auth.JwtCaller;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.core.access.Permissions;
@@ -150,6 +151,29 @@ public final class AdmissionControl {
             ticket.trackMissing(view, ticket.needs());
         }
         return ticket;
+    }
+
+    /**
+     * Authenticates the caller of a large request before it is parsed. The future fails if access control is enforced, and the
+     * credentials are invalid or the caller is anonymous without a grant. The parsed request must still be admitted.
+     */
+    public CompletableFuture<?> authenticateInAdvance(ApiCaller caller) {
+        AuthenticationResult proof = auth.authenticator().authenticate(caller.credentials(), caller.address());
+        AdmittedRequest probe = new AdmittedRequest(
+                        caller, ApiRequestKind.REGISTER, proof, List.of(RequiredPermission.ANY_GRANT), auth)
+                .ignoringHomes();
+        CatalogView view = views.current();
+        // A caller whose grants are in another cluster has none here, but must be told about that cluster.
+        if (probe.isAllowedBy(view)
+                || (!probe.identity().isAnonymous()
+                        && probe.findPermissions(view).isPresent())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return CompletableFuture.completedFuture(caller).thenCompose(unknown -> {
+            AdmittedRequest ticket =
+                    admit(unknown, probe.action(), RequiredPermission.ANY_GRANT).ignoringHomes();
+            return audit(ticket, () -> "send a large request").trackDenial(authorizeInAdvance(ticket));
+        });
     }
 
     /** Authorizes a request that needs no quorum. If no quorum confirms a denial, the local state decides, if it has caught up. */

@@ -36,6 +36,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param scrapes builds the targets of Prometheus and other results that grow with the catalog; rejects tasks if its queue is full
  * @param metrics renders {@code /metrics}, and nothing else; rejects tasks if its queue is full
  * @param compression compresses large HTTP responses; the response memory bounds its queue
+ * @param bodies parses large HTTP request bodies; the request memory bounds its queue
  * @param searches scans the catalog for the web UI, one query at a time; rejects tasks if its queue is full
  * @param scans computes previews, explanations and histories, which may read the whole catalog
  * @param backups streams up to two backups, each as fast as its client reads; rejects a third
@@ -64,6 +65,7 @@ public record NodeThreads(
         ExecutorService scrapes,
         ExecutorService metrics,
         ExecutorService compression,
+        ExecutorService bodies,
         ExecutorService searches,
         ExecutorService scans,
         ExecutorService backups,
@@ -106,6 +108,7 @@ public record NodeThreads(
                 singleThread(named(nodeId + "-pages"), MAX_WAITING_SCRAPES),
                 singleThread(named(nodeId + "-metrics"), MAX_WAITING_SCRAPES),
                 Executors.newSingleThreadExecutor(named(nodeId + "-compression")),
+                Executors.newSingleThreadExecutor(named(nodeId + "-bodies")),
                 singleThread(named(nodeId + "-search"), UiDataRoutes.MAX_WAITING_SCANS),
                 pool(named(nodeId + "-scan")),
                 onDemand(named(nodeId + "-backup"), MAX_BACKUPS),
@@ -188,6 +191,7 @@ public record NodeThreads(
         scrapes.shutdownNow();
         metrics.shutdownNow();
         compression.shutdownNow();
+        bodies.shutdownNow();
         searches.shutdownNow();
         scans.shutdownNow();
         feeds.shutdownNow();

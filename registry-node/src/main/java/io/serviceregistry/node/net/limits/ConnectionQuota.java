@@ -29,6 +29,7 @@ public final class ConnectionQuota {
     private final ConnectionRejectionCounter rejections;
     private final ClientBacklog backlog;
     private final ReconnectPolicy reconnects;
+    private final ParsedRequestPool parsedRequests;
     private final AtomicLong requestBytes = new AtomicLong();
     private final SlotsByAddress waiting = new SlotsByAddress();
     private final SlotsByAddress served = new SlotsByAddress();
@@ -42,6 +43,7 @@ public final class ConnectionQuota {
         this.rejections = new ConnectionRejectionCounter(name, clock);
         this.backlog = new ClientBacklog(clock);
         this.reconnects = new ReconnectPolicy(clock);
+        this.parsedRequests = new ParsedRequestPool(limits.requestMemoryBytes());
     }
 
     public String name() {
@@ -58,6 +60,10 @@ public final class ConnectionQuota {
 
     public ReconnectPolicy reconnects() {
         return reconnects;
+    }
+
+    ParsedRequestPool parsedRequests() {
+        return parsedRequests;
     }
 
     public ConnectionRejectionCounter rejections() {

@@ -40,6 +40,11 @@ public final class ConnectionSlot {
         return quota.limits();
     }
 
+    /** Returns the pool that all connections of the quota share. May be called on any thread. */
+    public ParsedRequestPool parsedRequests() {
+        return quota.parsedRequests();
+    }
+
     /** Starts the handshake timeout on the connection's event loop, where {@code close} also runs if the connection is evicted. */
     public void attach(ScheduledExecutorService eventLoop, Runnable close) {
         var unused = evicted.thenRunAsync(close, eventLoop);

@@ -16,7 +16,7 @@ import java.time.Duration;
  * @param handshakes maximum number of additional connections that are still in their handshake or are being rejected
  * @param calls maximum number of concurrent calls per connection
  * @param resets maximum number of stream resets per connection in {@link #RESET_WINDOW_SECONDS}
- * @param requestMemoryBytes maximum total size of partially received client requests
+ * @param requestMemoryBytes maximum total size of partially received client requests, and also of large parsed ones
  * @param handshakeTime timeout for TLS and the first HTTP/2 SETTINGS frame or HTTP/1 headers
  * @param requestTime timeout for receiving a whole request; also the idle time before gRPC sends a keepalive ping
  * @param idleTime timeout for a connection without calls

@@ -20,6 +20,7 @@ import io.serviceregistry.node.auth.RateLimitExceededException;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.command.ExceededLimit;
 import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.net.limits.RequestMemoryException;
 import io.serviceregistry.node.net.limits.ResponseMemoryException;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.MembershipRejectedException;
@@ -109,6 +110,9 @@ public final class ApiErrors {
         }
         if (cause instanceof ResponseMemoryException tooMany) {
             return overLimit(ErrorReason.ERROR_REASON_OVERLOADED, cause, tooMany.limit());
+        }
+        if (cause instanceof RequestMemoryException full) {
+            return overLimit(ErrorReason.ERROR_REASON_OVERLOADED, cause, full.limit());
         }
         if (cause instanceof TooManyWatchesException tooMany) {
             return overLimit(ErrorReason.ERROR_REASON_TOO_MANY_WATCHES, cause, tooMany.limit());

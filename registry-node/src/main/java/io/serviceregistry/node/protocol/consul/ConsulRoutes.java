@@ -21,6 +21,7 @@ import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
 import io.serviceregistry.node.protocol.http.LenientQueryString;
+import io.serviceregistry.node.protocol.http.MemoryLimitedRequests;
 import io.serviceregistry.node.protocol.http.RawRequestPath;
 import io.serviceregistry.node.protocol.http.RequestMetricsDecorator;
 import java.util.List;
@@ -33,7 +34,10 @@ import java.util.regex.Pattern;
  * Routes a Consul API request to its {@link ConsulOperation}, and identifies the caller and its Consul node. The header
  * {@code X-Registry-Node} or the path prefix {@code /_node/NAME} names the node. Otherwise {@link ConsulCallerNodes} chooses it.
  */
-record ConsulRoutes(List<ConsulOperation> operations, ConsulDatacenters datacenters, ConsulCallerNodes callerNodes)
+record ConsulRoutes(
+        List<ConsulOperation> operations,
+        ConsulDatacenters datacenters,
+        ConsulCallerNodes callerNodes)
         implements HttpRoutes {
     /**
      * The path prefixes below {@code /v1/} that are reserved for the Consul API, whether supported or not. {@code /v1/status} itself
@@ -111,10 +115,17 @@ record ConsulRoutes(List<ConsulOperation> operations, ConsulDatacenters datacent
         String node = parts.group(1) == null
                 ? request.headers().get("x-registry-node", "")
                 : RawRequestPath.decodeSegment(parts.group(1));
-        ConsulRequest call =
-                new ConsulRequest(context, request, query, caller, node(node, caller), operation.path(), name);
+        ConsulRequest call = new ConsulRequest(
+                context,
+                request,
+                query,
+                caller,
+                node(node, caller),
+                operation.path(),
+                name);
         requireSupportedTarget(operation, call);
-        return callerNodes.serve(operation, call, !node.isEmpty());
+        return MemoryLimitedRequests.handle(
+                context, request, call::caller, () -> callerNodes.serve(operation, call, !node.isEmpty()));
     }
 
     /**

@@ -20,7 +20,6 @@ import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
 import io.serviceregistry.node.protocol.consul.model.ConsulReadOptions;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.http.RawRequestPath;
-import io.serviceregistry.node.protocol.http.json.JsonRequestParser;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.time.Duration;
@@ -226,16 +225,15 @@ final class ForwardingKvApi implements ConsulKvApi {
      * permissions on services.
      */
     private static byte[] keyOperations(ConsulRequest call) {
-        return ConsulResponses.bytes(ConsulJsonObject.list(
-                "body", JsonRequestParser.read(call.request()), (name, operation) -> {
-                    List<Map.Entry<String, JsonNode>> parts = operation.properties().stream()
-                            .filter(part -> !part.getValue().isNull())
-                            .toList();
-                    if (parts.size() != 1 || !parts.get(0).getKey().equalsIgnoreCase("KV")) {
-                        throw ConsulApiException.invalid(
-                                "Only the KV operations of a transaction are forwarded to the bridged Consul");
-                    }
-                    return Map.of("KV", parts.get(0).getValue());
-                }));
+        return ConsulResponses.bytes(ConsulJsonObject.list("body", call.json(), (name, operation) -> {
+            List<Map.Entry<String, JsonNode>> parts = operation.properties().stream()
+                    .filter(part -> !part.getValue().isNull())
+                    .toList();
+            if (parts.size() != 1 || !parts.get(0).getKey().equalsIgnoreCase("KV")) {
+                throw ConsulApiException.invalid(
+                        "Only the KV operations of a transaction are forwarded to the bridged Consul");
+            }
+            return Map.of("KV", parts.get(0).getValue());
+        }));
     }
 }

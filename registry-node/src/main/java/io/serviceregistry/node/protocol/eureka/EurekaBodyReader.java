@@ -6,6 +6,7 @@ import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.MediaType;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.protocol.eureka.model.EurekaXmlReader;
+import io.serviceregistry.node.protocol.http.MemoryLimitedRequests;
 import io.serviceregistry.node.protocol.http.json.JsonBodyDecoder;
 import io.serviceregistry.node.protocol.http.json.JsonRequestParser;
 import java.io.ByteArrayInputStream;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
@@ -26,14 +28,20 @@ final class EurekaBodyReader {
 
     private EurekaBodyReader() {}
 
-    /** Returns the body as a JSON tree, or throws {@link FieldValidationException}. {@code maxBytes} limits the decompressed size. */
-    static JsonNode read(AggregatedHttpRequest request, int maxBytes) {
-        byte[] bytes = decompress(request.content().array(), maxBytes);
+    /**
+     * Returns the body as a JSON tree, or throws {@link FieldValidationException}.
+     *
+     * @param maxBytes limits the decompressed size
+     * @param memory reserves the estimated size of the tree in bytes before it is built, or throws
+     */
+    static JsonNode read(AggregatedHttpRequest request, int maxBytes, LongConsumer memory) {
+        byte[] body = request.content().array();
+        byte[] bytes = MemoryLimitedRequests.isGzip(request.content()) ? decompress(body, maxBytes) : body;
         String text = JsonBodyDecoder.decode(withDeclaredCharset(request.contentType(), bytes), bytes)
                 .stripLeading();
         return text.startsWith("<")
-                ? EurekaXmlReader.read(text)
-                : JsonRequestParser.read(AggregatedHttpRequest.of(request.headers(), HttpData.wrap(bytes)));
+                ? EurekaXmlReader.read(text, memory)
+                : JsonRequestParser.read(AggregatedHttpRequest.of(request.headers(), HttpData.wrap(bytes)), memory);
     }
 
     /** Returns the media type with the charset of the XML declaration, unless the content type has its own (RFC 7303, section 3.2). */
@@ -50,9 +58,7 @@ final class EurekaBodyReader {
     }
 
     private static byte[] decompress(byte[] body, int maxBytes) {
-        if (body.length < 2 || body[0] != 0x1F || body[1] != (byte) 0x8B) {
-            return body;
-        }
+
         String rule = "gzip of at most " + maxBytes + " bytes";
         try (InputStream gzip = new GZIPInputStream(new ByteArrayInputStream(body))) {
             byte[] bytes = gzip.readNBytes(maxBytes + 1);

@@ -7,6 +7,7 @@ import static com.linecorp.armeria.common.HttpMethod.PUT;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
@@ -26,6 +27,7 @@ import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
 import io.serviceregistry.node.protocol.http.BusyPollingDetector;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
+import io.serviceregistry.node.protocol.http.MemoryLimitedRequests;
 import io.serviceregistry.node.time.Clock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +63,7 @@ public final class EurekaRoutes implements HttpRoutes {
     private final EurekaFetchHandler fetches;
     private final EurekaHeartbeatBatcher heartbeats;
 
-    /** Creates the routes. Request bodies are parsed on {@code bodyExecutor}. */
+    /** Creates the routes. Small request bodies are parsed on {@code bodyExecutor}. */
     public EurekaRoutes(
             EurekaContext context,
             Consumer<EurekaListEntry> forwardToPeers,
@@ -204,21 +206,30 @@ public final class EurekaRoutes implements HttpRoutes {
             ServerBuilder server,
             String path,
             BiFunction<EurekaRequest, JsonNode, CompletableFuture<AggregatedHttpResponse>> write) {
-        route(server, POST, path, (ctx, call) -> completedFuture(withBody(ctx, body -> write.apply(call, body))));
+        route(server, POST, path, (ctx, call) -> completedFuture(withBody(ctx, call, body -> write.apply(call, body))));
     }
 
     /** Reads the request body and passes it to {@code write}. The HTTP server itself responds if the body is too large or truncated. */
     private HttpResponse withBody(
-            ServiceRequestContext ctx, Function<JsonNode, CompletableFuture<AggregatedHttpResponse>> write) {
+            ServiceRequestContext ctx,
+            EurekaRequest call,
+            Function<JsonNode, CompletableFuture<AggregatedHttpResponse>> write) {
         CompletableFuture<AggregatedHttpResponse> response = ctx.request()
                 .aggregate()
-                .thenCompose(request -> completedFuture(request)
-                        .thenApplyAsync(
-                                aggregated -> EurekaBodyReader.read(aggregated, (int) ctx.maxRequestLength()),
-                                bodyExecutor)
-                        .thenCompose(write)
+                .thenCompose(request -> MemoryLimitedRequests.handle(
+                                ctx,
+                                request,
+                                call::caller,
+                                () -> parse(ctx, request).thenCompose(write))
                         .exceptionally(EurekaResponses::failure));
         return HttpResponse.of(response.thenApply(AggregatedHttpResponse::toHttpResponse));
+    }
+
+    private CompletableFuture<JsonNode> parse(ServiceRequestContext ctx, AggregatedHttpRequest request) {
+        return CompletableFuture.supplyAsync(
+                () -> EurekaBodyReader.read(
+                        request, (int) ctx.maxRequestLength(), MemoryLimitedRequests.parsedMemory(ctx, request)),
+                MemoryLimitedRequests.isLarge(request.content()) ? Runnable::run : bodyExecutor);
     }
 
     /**

@@ -1,8 +1,10 @@
 package io.serviceregistry.node.protocol.grpc;
 
 import io.grpc.BindableService;
+import io.grpc.DecompressorRegistry;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /** The gRPC server for clients, including the standard health and reflection services. */
 public final class GrpcServer implements ProtocolServer {
@@ -54,9 +57,13 @@ public final class GrpcServer implements ProtocolServer {
                         next -> redirector.wrap(new ClientConnectionNegotiator(next, this::isStreamingPath)))
                 .directExecutor()
                 .callExecutor(threads)
+                .decompressorRegistry(DecompressorRegistry.getDefaultInstance().with(new DeferredErrorGzip(), true))
                 .maxInboundMessageSize(limits.maxRequestBytes());
+        UnaryOperator<ServerServiceDefinition> limited =
+                service -> LimitedRequestParser.install(service, admission, threads.pool());
         for (BindableService service : api) {
-            builder.addService(ServerInterceptors.intercept(service, new ConnectionLimitInterceptor()));
+            builder.addService(ServerInterceptors.intercept(
+                    limited.apply(service.bindService()), new ConnectionLimitInterceptor()));
             services.add(service.bindService().getServiceDescriptor().getName());
         }
         ResponseMemoryInterceptor responseMemory = new ResponseMemoryInterceptor(budget);
@@ -69,12 +76,15 @@ public final class GrpcServer implements ProtocolServer {
                 .intercept(requestMemory)
                 .intercept(redirector)
                 .intercept(new ReconnectInterceptor(listener.quota().reconnects(), listener.tls()))
-                .addService(ServerInterceptors.intercept(health.getHealthService(), streams))
+                .addService(ServerInterceptors.intercept(
+                        limited.apply(health.getHealthService().bindService()), streams))
                 .addServices(
                         ErrorDetailsReflection.isAvailable()
-                                ? List.of(ServerInterceptors.intercept(ErrorDetailsReflection.service(), streams))
+                                ? List.of(ServerInterceptors.intercept(
+                                        limited.apply(ErrorDetailsReflection.service()), streams))
                                 : List.of())
-                .addService(ServerInterceptors.intercept(legacyReflection(), streams))
+                .addService(ServerInterceptors.intercept(
+                        limited.apply(legacyReflection().bindService()), streams))
                 .build();
         this.streamingPaths = server.getServices().stream()
                 .flatMap(service -> service.getServiceDescriptor().getMethods().stream())

@@ -44,14 +44,29 @@ public record InstrumentedGrpcService(BindableService service, CallMetricsRecord
         ServerCallHandler<Q, R> handler = method.getServerCallHandler();
         return method.withServerCallHandler((call, headers) -> {
             ObservedCall<Q, R> observed = new ObservedCall<>(call, operation, timed, clock);
-            return new SimpleForwardingServerCallListener<>(handler.startCall(observed, headers)) {
-                @Override
-                public void onCancel() {
-                    observed.finished(CallMetricsRecorder.CANCELLED);
-                    super.onCancel();
-                }
-            };
+            return new ObservedListener<>(handler.startCall(observed, headers), observed);
         });
+    }
+
+    /** A listener that reports the outcome of a call that its handler does not close. */
+    static final class ObservedListener<Q> extends SimpleForwardingServerCallListener<Q> {
+        private final ObservedCall<Q, ?> call;
+
+        private ObservedListener(ServerCall.Listener<Q> listener, ObservedCall<Q, ?> call) {
+            super(listener);
+            this.call = call;
+        }
+
+        /** Reports that the request was rejected before it reached the handler. */
+        void onRejected(Status status) {
+            call.finished(ObservedCall.outcome(status));
+        }
+
+        @Override
+        public void onCancel() {
+            call.finished(CallMetricsRecorder.CANCELLED);
+            super.onCancel();
+        }
     }
 
     /** A call that reports its outcome when it is closed or cancelled. */

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.grpc;
 
+import com.google.protobuf.Empty;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.HandlerRegistry;
@@ -23,6 +24,7 @@ import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.BootstrapClusterResponse;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +47,19 @@ public final class NotReadyGrpcServer implements ProtocolServer {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final Semaphore bootstrapCalls = new Semaphore(MAX_BOOTSTRAP_CALLS);
+    /** Skips the request for the bootstrap, which has no fields. Unknown ones would become objects before the caller is checked. */
+    private static final MethodDescriptor.Marshaller<Empty> UNPARSED_REQUEST = new MethodDescriptor.Marshaller<>() {
+        @Override
+        public InputStream stream(Empty request) {
+            return InputStream.nullInputStream();
+        }
+
+        @Override
+        public Empty parse(InputStream request) {
+            return Empty.getDefaultInstance();
+        }
+    };
+
     private final ListenerSettings listener;
     private final Supplier<NotServingException> reason;
     private final Server server;
@@ -90,10 +105,12 @@ public final class NotReadyGrpcServer implements ProtocolServer {
     }
 
     private ServerServiceDefinition bootstrapService(BootstrapOperation operation) {
+        var method = AdminServiceGrpc.getBootstrapClusterMethod();
         return ServerInterceptors.intercept(
                 ServerServiceDefinition.builder(AdminServiceGrpc.SERVICE_NAME)
                         .addMethod(
-                                AdminServiceGrpc.getBootstrapClusterMethod(),
+                                method.toBuilder(UNPARSED_REQUEST, method.getResponseMarshaller())
+                                        .build(),
                                 ServerCalls.asyncUnaryCall((request, observer) -> bootstrap(operation, observer)))
                         .build(),
                 new CallerContext(listener.proxies()));

@@ -7,17 +7,21 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.netty.channel.Channel;
+import io.netty.util.AsciiString;
 import io.netty.util.AttributeKey;
 import io.serviceregistry.node.net.limits.MemoryReservation;
+import io.serviceregistry.node.net.limits.ParsedRequestPool;
 import io.serviceregistry.node.net.limits.ResponseMemoryException;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.ConnectionAcceptor;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +39,9 @@ public record MemoryLimitedResponses(ResponseMemoryPool budget) implements HttpR
 
     /** Measured heap usage of an open event stream or blocking query, in bytes. */
     private static final int REQUEST_BYTES = 12 << 10;
+
+    /** The bytes of an ordinary request's headers and body, which {@link #REQUEST_BYTES} includes. */
+    private static final int ORDINARY_BYTES = 4 << 10;
 
     public static MemoryReservation reservation(ServiceRequestContext ctx) {
         return Objects.requireNonNull(ctx.attr(RESERVATION));
@@ -98,7 +105,7 @@ public record MemoryLimitedResponses(ResponseMemoryPool budget) implements HttpR
         try {
             reservation = budget.admit(
                     ConnectionAcceptor.slotOf(connection),
-                    REQUEST_BYTES,
+                    openRequestBytes(request.headers()),
                     request.method() != HttpMethod.GET || ConnectionLimitDecorator.EXEMPT_PATHS.contains(ctx.path()),
                     () -> disconnect(ctx, connection));
         } catch (ResponseMemoryException e) {
@@ -117,6 +124,17 @@ public record MemoryLimitedResponses(ResponseMemoryPool budget) implements HttpR
                 reservation.charge(data.length());
             }
         });
+    }
+
+    /** Returns the memory of an open request, which retains its headers and body while it waits. A larger body has its own limit. */
+    static int openRequestBytes(RequestHeaders headers) {
+        // The path and the query also exist in their decoded forms.
+        int bytes =
+                2 * headers.path().length() + (int) Math.min(headers.contentLength(), ParsedRequestPool.EXEMPT_BYTES);
+        for (Map.Entry<AsciiString, String> header : headers) {
+            bytes += header.getKey().length() + header.getValue().length();
+        }
+        return REQUEST_BYTES + Math.max(0, bytes - ORDINARY_BYTES);
     }
 
     /**

@@ -17,6 +17,7 @@ import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.consumer.ConsumerProtocol;
 import io.serviceregistry.node.protocol.common.ApiMethodInvoker;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
+import io.serviceregistry.node.protocol.http.MemoryLimitedRequests;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.protocol.http.ProblemDetails;
 import io.serviceregistry.node.protocol.http.ProblemMapper;
@@ -46,7 +47,10 @@ record UnaryRestHandler(
 
     @Override
     public HttpResponse serve(ServiceRequestContext ctx, HttpRequest request) {
-        return HttpResponse.of(request.aggregate().thenCompose(whole -> handle(ctx, whole)));
+        return HttpResponse.of(request.aggregate()
+                .thenCompose(whole -> MemoryLimitedRequests.handle(
+                                ctx, whole, () -> HttpCallerResolver.of(ctx), () -> handle(ctx, whole))
+                        .exceptionally(failure -> problem(failure, false))));
     }
 
     private CompletableFuture<HttpResponse> handle(ServiceRequestContext ctx, AggregatedHttpRequest request) {
@@ -60,7 +64,11 @@ record UnaryRestHandler(
             }
             QueryParams query = reader.query(ctx);
             withLeaseState = LeaseStateParameter.isRequested(query);
-            reader.read(ctx.rawPath(), query, JsonRequestParser.read(request), message);
+            reader.read(
+                    ctx.rawPath(),
+                    query,
+                    JsonRequestParser.read(request, MemoryLimitedRequests.parsedMemory(ctx, request)),
+                    message);
             conditional = WritePreconditions.read(binding, request.headers(), message);
         } catch (FieldValidationException e) {
             return CompletableFuture.completedFuture(problem(e, false));

@@ -5,7 +5,10 @@ import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
+import io.serviceregistry.node.protocol.http.HttpCallerResolver;
+import io.serviceregistry.node.protocol.http.MemoryLimitedRequests;
 import io.serviceregistry.node.protocol.http.ProblemDetails;
 import io.serviceregistry.node.protocol.http.ProblemMapper;
 import io.serviceregistry.node.protocol.http.json.JsonRequestParser;
@@ -24,14 +27,20 @@ final class SimpleApiResponses {
 
     /** Parses the JSON body, passes it to a write operation, and returns the response. */
     static HttpResponse respondWithBody(
-            HttpRequest request, Function<LenientJsonObject, CompletableFuture<HttpResponse>> call) {
+            ServiceRequestContext ctx,
+            HttpRequest request,
+            Function<LenientJsonObject, CompletableFuture<HttpResponse>> call) {
         // The server's error handler responds if the body is too large or truncated.
         return HttpResponse.of(request.aggregate()
                 .thenCompose(body -> JsonRequestParser.checkContentType(body)
                         .map(problem -> CompletableFuture.completedFuture(problem.toHttpResponse()))
-                        .orElseGet(() -> catching(
-                                () -> call.apply(LenientJsonObject.of(JsonRequestParser.read(body))),
-                                failure -> ProblemMapper.httpResponse(failure, CallKind.WRITE)))));
+                        .orElseGet(() -> MemoryLimitedRequests.handle(
+                                        ctx,
+                                        body,
+                                        () -> HttpCallerResolver.of(ctx),
+                                        () -> call.apply(LenientJsonObject.of(JsonRequestParser.read(
+                                                body, MemoryLimitedRequests.parsedMemory(ctx, body)))))
+                                .exceptionally(failure -> ProblemMapper.httpResponse(failure, CallKind.WRITE)))));
     }
 
     /** Runs the call and maps any failure, thrown or asynchronous, to a response. */

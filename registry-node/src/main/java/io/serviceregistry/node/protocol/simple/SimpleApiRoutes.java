@@ -71,7 +71,7 @@ public final class SimpleApiRoutes implements HttpRoutes {
             String path,
             BiFunction<ApiCaller, LenientJsonObject, CompletableFuture<HttpResponse>> call) {
         HttpService service = (ctx, request) ->
-                SimpleApiResponses.respondWithBody(request, body -> call.apply(HttpCallerResolver.of(ctx), body));
+                SimpleApiResponses.respondWithBody(ctx, request, body -> call.apply(HttpCallerResolver.of(ctx), body));
         addRoute(server, POST, path, service);
     }
 

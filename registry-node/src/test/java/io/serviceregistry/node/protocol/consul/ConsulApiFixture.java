@@ -18,6 +18,7 @@ import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.protocol.http.CrossOriginPolicy;
 import io.serviceregistry.node.protocol.http.HttpServerFixture;
+import io.serviceregistry.node.protocol.http.MemoryLimitedRequests;
 import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.PlaintextFixtures;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 
 /** Runs the Consul API on a loopback socket over a single-node log, and sends requests to it. JSON is written with single quotes. */
 public final class ConsulApiFixture implements AutoCloseable {
@@ -64,6 +66,7 @@ public final class ConsulApiFixture implements AutoCloseable {
         http = HttpServerFixture.open(node.responseMemory, any -> server -> {
             new CrossOriginPolicy(GrpcApiFixture.CLUSTER, PlaintextFixtures.TLS.mode(), WebUiConfig.DEFAULT)
                     .addTo(server);
+            new MemoryLimitedRequests(node.admission, ForkJoinPool.commonPool()).addTo(server);
             api.routes().addTo(server);
         });
         node.applyAsOperator(new RaiseFeatureLevel(1, FeatureLevel.PROBES));

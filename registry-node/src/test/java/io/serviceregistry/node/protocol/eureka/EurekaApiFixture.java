@@ -14,6 +14,7 @@ import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.protocol.http.HttpServer;
+import io.serviceregistry.node.protocol.http.MemoryLimitedRequests;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.node.testkit.AuthFixtures;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -50,7 +52,10 @@ public final class EurekaApiFixture implements AutoCloseable {
                     new EurekaThreads(listThread, lookupThread, lookupThread));
             server = new HttpServer(
                     GrpcApiFixture.loopback("eureka.port", 0),
-                    List.of(new MemoryLimitedResponses(node.responseMemory), routes),
+                    List.of(
+                            new MemoryLimitedRequests(node.admission, ForkJoinPool.commonPool()),
+                            new MemoryLimitedResponses(node.responseMemory),
+                            routes),
                     GrpcApiFixture.LIMITS,
                     CallMetricsRecorder.NONE);
             server.start();

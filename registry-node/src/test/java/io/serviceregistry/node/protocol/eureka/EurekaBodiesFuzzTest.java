@@ -53,7 +53,8 @@ class EurekaBodiesFuzzTest {
         String entity = "<!DOCTYPE instance [<!ENTITY e SYSTEM \"" + file + "\">]>"
                 + EurekaXmlWriter.instance(VALID.json()).replace("h1", "&e;");
         assertThatThrownBy(() -> read(entity.getBytes(UTF_8))).hasMessageStartingWith("body: a DOCTYPE");
-        assertThatThrownBy(() -> read("<a>".repeat(50_000).getBytes(UTF_8))).hasMessageContaining("too deep");
+        assertThatThrownBy(() -> read("<a>".repeat(30_000).getBytes(UTF_8))).hasMessageContaining("too deep");
+        assertThatThrownBy(() -> read("<a>".repeat(50_000).getBytes(UTF_8))).hasMessageContaining("too many elements");
         assertThatThrownBy(() -> read(gzip(" ".repeat(MAX_BYTES + 1)))).hasMessageContaining("at most " + MAX_BYTES);
     }
 
@@ -90,7 +91,9 @@ class EurekaBodiesFuzzTest {
 
     private static EurekaInstance read(byte[] body) {
         return EurekaInstanceParser.parse(EurekaBodyReader.read(
-                AggregatedHttpRequest.of(RequestHeaders.of(HttpMethod.POST, "/"), HttpData.wrap(body)), MAX_BYTES));
+                AggregatedHttpRequest.of(RequestHeaders.of(HttpMethod.POST, "/"), HttpData.wrap(body)),
+                MAX_BYTES,
+                bytes -> {}));
     }
 
     private static byte[] gzip(String text) {

@@ -90,7 +90,8 @@ class RestRequestsFuzzTest {
 
     private static void read(byte[] body) {
         ProtoJsonReader.read(
-                JsonRequestParser.read(AggregatedHttpRequest.of(HttpMethod.POST, "/", MediaType.JSON, body)),
+                JsonRequestParser.read(
+                        AggregatedHttpRequest.of(HttpMethod.POST, "/", MediaType.JSON, body), bytes -> {}),
                 RegisterRequest.newBuilder());
     }
 }

@@ -12,6 +12,7 @@ import io.serviceregistry.node.protocol.grpc.InProcessGrpcInvoker;
 import io.serviceregistry.node.protocol.http.ClusterConfigs;
 import io.serviceregistry.node.protocol.http.CrossOriginPolicy;
 import io.serviceregistry.node.protocol.http.HttpServer;
+import io.serviceregistry.node.protocol.http.MemoryLimitedRequests;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.protocol.http.ResponseCompression;
 import java.io.InputStream;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 
 /** The REST API over the services of a {@link GrpcApiFixture}, on a loopback socket, with an HTTP client. */
 final class RestServerFixture implements AutoCloseable {
@@ -45,6 +47,7 @@ final class RestServerFixture implements AutoCloseable {
                 List.of(
                         new CrossOriginPolicy(
                                 ClusterConfigs.withHttpAddresses(MEMBER), NodeTlsMode.OFF, WebUiConfig.DEFAULT),
+                        new MemoryLimitedRequests(node.admission, ForkJoinPool.commonPool()),
                         new MemoryLimitedResponses(node.responseMemory),
                         new ResponseCompression(Runnable::run),
                         new RestRoutes(

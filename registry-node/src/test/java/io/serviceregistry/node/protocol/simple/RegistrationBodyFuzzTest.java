@@ -26,7 +26,8 @@ class RegistrationBodyFuzzTest {
                 FieldValidationException.class,
                 bytes -> {
                     LenientJsonObject body = LenientJsonObject.of(JsonRequestParser.read(
-                            AggregatedHttpRequest.of(HttpMethod.POST, "/register", MediaType.JSON, bytes)));
+                            AggregatedHttpRequest.of(HttpMethod.POST, "/register", MediaType.JSON, bytes),
+                            reserved -> {}));
                     RegistrationBodyMapper.draft(
                             SimpleApiInstanceRef.read(SimpleApiBodyFormat.detect(body), body), body);
                 });

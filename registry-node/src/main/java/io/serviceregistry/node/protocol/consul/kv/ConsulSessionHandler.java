@@ -27,7 +27,6 @@ import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
 import io.serviceregistry.node.protocol.consul.model.ConsulReadOptions;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
-import io.serviceregistry.node.protocol.http.json.JsonRequestParser;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +41,7 @@ record ConsulSessionHandler(ApiOperations operations, ConsulCatalogCache catalog
     private static final int SESSION_BYTES = 400;
 
     CompletableFuture<HttpResponse> create(ConsulRequest call) {
-        JsonNode body = JsonRequestParser.read(call.request());
+        JsonNode body = call.json();
         ConsulSession requested = ConsulSession.parse(body, call.node().name());
         String behavior = new ConsulJsonObject("body", body).text("Behavior");
         RequiredPermission need = RequiredPermission.onName(

@@ -17,7 +17,6 @@ import io.serviceregistry.node.protocol.consul.kv.ConsulTransaction.Operation;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulReadOptions;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
-import io.serviceregistry.node.protocol.http.json.JsonRequestParser;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -35,12 +34,8 @@ record ConsulTransactionHandler(
 
     CompletableFuture<HttpResponse> serve(ConsulRequest call) {
         ConsulReadOptions options = ConsulReadOptions.of(call);
-        return CompletableFuture.supplyAsync(
-                        () -> ConsulTransaction.parse(namespace, JsonRequestParser.read(call.request())),
-                        responses.lookups())
-                .thenCompose(transaction -> transaction.isReadOnly()
-                        ? read(call, transaction, options)
-                        : write(call, transaction, MAX_RETRIES));
+        ConsulTransaction transaction = ConsulTransaction.parse(namespace, call.json());
+        return transaction.isReadOnly() ? read(call, transaction, options) : write(call, transaction, MAX_RETRIES);
     }
 
     private CompletableFuture<HttpResponse> read(

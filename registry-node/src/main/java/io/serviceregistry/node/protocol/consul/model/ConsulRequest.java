@@ -1,11 +1,13 @@
 package io.serviceregistry.node.protocol.consul.model;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.QueryParams;
 import com.linecorp.armeria.common.util.TimeoutMode;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.protocol.http.MemoryLimitedRequests;
 import io.serviceregistry.node.protocol.http.RequestMetricsDecorator;
 import io.serviceregistry.node.protocol.http.json.JsonRequestParser;
 import java.util.List;
@@ -81,7 +83,12 @@ public record ConsulRequest(
 
     /** Parses the request body as a JSON object, regardless of its content type. */
     public ConsulJsonObject body() {
-        return new ConsulJsonObject("body", JsonRequestParser.read(request));
+        return new ConsulJsonObject("body", json());
+    }
+
+    /** Parses the request body as any JSON value, regardless of its content type. */
+    public JsonNode json() {
+        return JsonRequestParser.read(request, MemoryLimitedRequests.parsedMemory(context, request));
     }
 
     /**

@@ -17,11 +17,13 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.net.limits.ParsedRequestPool;
 import io.serviceregistry.node.protocol.http.CrossOriginPolicy;
 import io.serviceregistry.node.protocol.http.ProblemDetails;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,10 +36,17 @@ public final class JsonRequestParser {
     /** Maximum nesting depth of a JSON body: ten times the depth of any valid request, and safe for the stack. */
     private static final int MAX_DEPTH = 64;
 
+    /** Maximum number of tokens in a JSON body. A megabyte of the densest real requests, Eureka's replication batches, has about 100,000. */
+    static final int MAX_TOKENS = 131_072;
+
+    /** Length up to which a text is parsed without counting its tokens first. Its tree takes at most about 100 KiB. */
+    private static final int MAX_UNCOUNTED_LENGTH = 2 << 10;
+
     /** Preserves numbers as written, because {@code 1.10} may be a version. */
     private static final ObjectReader READER = JsonMapper.builder(JsonFactory.builder()
                     .streamReadConstraints(StreamReadConstraints.builder()
                             .maxNestingDepth(MAX_DEPTH)
+                            .maxTokenCount(MAX_TOKENS)
                             .build())
                     .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                     .build())
@@ -70,14 +79,37 @@ public final class JsonRequestParser {
         return type != null && (type.isJson() || type.is(MediaType.FORM_DATA) || type.is(MediaType.PLAIN_TEXT));
     }
 
-    /** Returns the parsed body, or a missing node if it is empty. Throws {@link FieldValidationException} if it is not valid JSON. */
-    public static JsonNode read(AggregatedHttpRequest request) {
+    /**
+     * Returns the parsed body, or a missing node if it is empty. Throws {@link FieldValidationException} if it is not valid JSON.
+     *
+     * @param memory reserves the estimated size of the tree in bytes before it is built, or throws
+     */
+    public static JsonNode read(AggregatedHttpRequest request, LongConsumer memory) {
         String text =
                 JsonBodyDecoder.decode(request.contentType(), request.content().array());
         try (JsonParser parser = READER.createParser(text)) {
+            if (text.length() > MAX_UNCOUNTED_LENGTH) {
+                memory.accept(text.length() + ParsedRequestPool.VALUE_BYTES * countTokens(text));
+            }
             return read(text, parser);
         } catch (IOException e) {
             throw new UncheckedIOException(e); // cannot happen for an in-memory string
+        }
+    }
+
+    /** Returns the number of tokens up to the first syntax error, which the parse that follows reports. */
+    private static long countTokens(String text) throws IOException {
+        try (JsonParser parser = READER.createParser(text).disable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)) {
+            try {
+                parser.nextToken();
+                parser.skipChildren();
+            } catch (JsonProcessingException e) {
+                if (parser.currentTokenCount() > MAX_TOKENS) {
+                    throw FieldValidationException.describing(
+                            "body", "too many values", "at most " + MAX_TOKENS + " names, values and brackets");
+                }
+            }
+            return parser.currentTokenCount();
         }
     }
 

@@ -60,6 +60,7 @@ class JsonRequestParserTest {
     }
 
     private static JsonNode read(String text) {
-        return JsonRequestParser.read(AggregatedHttpRequest.of(HttpMethod.POST, "/register", MediaType.JSON, text));
+        return JsonRequestParser.read(
+                AggregatedHttpRequest.of(HttpMethod.POST, "/register", MediaType.JSON, text), bytes -> {});
     }
 }
