@@ -18,6 +18,7 @@ import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeSynchronizer;
 import io.serviceregistry.node.protocol.consul.kv.ConsulKvStore;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
+import io.serviceregistry.node.protocol.http.SharedResponseCache;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +62,8 @@ public final class ConsulApiServer implements ProtocolServer {
     private final ConsulNodeSynchronizer synchronizer;
     private final DeferredCheckOutputs outputs = new DeferredCheckOutputs();
     private final Optional<ConsulKvStore> store;
+    private final Executor costlyFilters;
+    private final SharedResponseCache costlyResponses;
     private final ConsulRoutes routes;
 
     /** Creates the server without starting it. */
@@ -112,6 +115,8 @@ public final class ConsulApiServer implements ProtocolServer {
                 node.clock());
         this.synchronizer = new ConsulNodeSynchronizer(
                 catalogs, node.operations().registrations(), node.consensus(), node.clock(), this::registryMillis);
+        this.costlyFilters = responseExecutor("consul-filters", maxWaiting);
+        this.costlyResponses = new SharedResponseCache(costlyFilters);
         this.store = node.operations().keys().isEnabled() ? Optional.of(newStore()) : Optional.empty();
         // The first matching operation wins. Writes come first, because the read agent/service/{id} also matches some
         // of their paths.
@@ -123,7 +128,9 @@ public final class ConsulApiServer implements ProtocolServer {
                         catalogs,
                         new ConsulWriteRetrier(catalogs, node.clock()),
                         node.operations().registrations(),
-                        new RateLimitedLog(LOG::warn, node.clock())));
+                        new RateLimitedLog(LOG::warn, node.clock())),
+                node.clock(),
+                costlyFilters);
         node.admission().whenStopping(datacenters::stop);
     }
 
@@ -288,7 +295,7 @@ public final class ConsulApiServer implements ProtocolServer {
     }
 
     private ConsulResponses newResponseThread(String name, int maxWaiting) {
-        return new ConsulResponses(responseExecutor(name, maxWaiting));
+        return new ConsulResponses(responseExecutor(name, maxWaiting), costlyResponses);
     }
 
     private Executor responseExecutor(String name, int maxWaiting) {

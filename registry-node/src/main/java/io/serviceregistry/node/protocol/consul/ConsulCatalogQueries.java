@@ -346,16 +346,23 @@ public record ConsulCatalogQueries(
      * Returns a predicate that matches the tags and Consul node of an instance against the {@code tag} and {@code node-meta} parameters.
      */
     private static BiPredicate<List<String>, ConsulInstanceData.Node> selection(ConsulRequest call) {
-        List<String> wanted = call.route().endsWith("/service/") ? call.query().getAll("tag") : List.of();
+        Set<String> wanted =
+                ignoringCase(call.route().endsWith("/service/") ? call.query().getAll("tag") : List.of());
         List<String[]> pairs = call.parameters("node-meta").stream()
                 .map(pair -> pair.split(":", 2))
                 .toList();
         if (wanted.isEmpty() && pairs.isEmpty()) {
             return (tags, node) -> true;
         }
-        return (tags, node) -> wanted.stream().allMatch(tag -> tags.stream().anyMatch(tag::equalsIgnoreCase))
+        return (tags, node) -> (wanted.isEmpty() || ignoringCase(tags).containsAll(wanted))
                 && pairs.stream()
                         .allMatch(pair -> (pair.length == 2 ? pair[1] : "")
                                 .equals(node.meta().get(pair[0])));
+    }
+
+    private static Set<String> ignoringCase(List<String> tags) {
+        Set<String> set = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        set.addAll(tags);
+        return set;
     }
 }

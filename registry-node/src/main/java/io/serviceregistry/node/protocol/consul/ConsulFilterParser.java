@@ -10,10 +10,13 @@ import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulFilterRegexes;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import io.serviceregistry.node.protocol.consul.model.FilterBudget;
+import io.serviceregistry.node.protocol.http.MemoryLimitedRequests;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -51,19 +54,25 @@ final class ConsulFilterParser {
     /** Maximum number of tokens in a filter. Bounds the recursion depth and the evaluation cost per instance. */
     private static final int MAX_TOKENS = 256;
 
+    /** The steps of the {@link FilterBudget} that reading and testing one field takes, apart from searching its text. */
+    private static final int FIELD_STEPS = 20;
+
     private static final Pattern TOKEN =
             Pattern.compile("\"[^\"\\\\]*+(?:\\\\.[^\"\\\\]*+)*+\"|`[^`]*+`|[=!]=|[\\w.-]++|\\S");
     private static final Pattern VALUE = Pattern.compile("(?s)[\"`](.*)[\"`]|([\\w.-]+)");
 
     private final List<String> tokens;
     private final Pattern selectors;
-    private final ConsulFilterRegexes regexes = new ConsulFilterRegexes("filter");
+    private final FilterBudget budget;
+    private final ConsulFilterRegexes regexes;
     private int next;
 
     /** The names of the enclosing {@code any} or {@code all}, with the selector for which each stands. It is empty for a key or an index. */
     private Map<String, String> names = Map.of();
 
-    private ConsulFilterParser(String text, String selectors) {
+    private ConsulFilterParser(String text, String selectors, FilterBudget budget) {
+        this.budget = budget;
+        this.regexes = new ConsulFilterRegexes("filter", budget);
         this.tokens = TOKEN.matcher(text)
                 .results()
                 .limit(MAX_TOKENS + 1)
@@ -74,18 +83,27 @@ final class ConsulFilterParser {
 
     static Predicate<JsonNode> parse(ConsulRequest call, String selectors) {
         List<String> all = call.parameters("filter");
-        return parse(all.size() < 2 ? String.join("", all) : '(' + String.join(") and (", all) + ')', selectors);
+        return parse(
+                all.size() < 2 ? String.join("", all) : '(' + String.join(") and (", all) + ')',
+                selectors,
+                call.budget(),
+                MemoryLimitedRequests.parsedMemory(call.context(), call.request()));
     }
 
-    static Predicate<JsonNode> parse(String text, String selectors) {
+    /** Returns the filter. {@code memory} reserves its estimated size in bytes, which a blocking query retains while it waits. */
+    static Predicate<JsonNode> parse(String text, String selectors, FilterBudget budget, LongConsumer memory) {
         if (text.isBlank()) {
             return row -> true;
         }
-        ConsulFilterParser parser = new ConsulFilterParser(text, selectors);
+        ConsulFilterParser parser = new ConsulFilterParser(text, selectors, budget);
         parser.require(parser.tokens.size() <= MAX_TOKENS, "at most " + MAX_TOKENS + " tokens");
         Predicate<JsonNode> filter = parser.parseOr();
         parser.require(parser.next == parser.tokens.size(), "and, or, or the end");
-        return filter;
+        memory.accept(text.length() + parser.regexes.estimatedBytes());
+        return row -> {
+            budget.addRow();
+            return filter.test(row);
+        };
     }
 
     private Predicate<JsonNode> parseOr() {
@@ -115,7 +133,10 @@ final class ConsulFilterParser {
         List<String> path = selector();
         Predicate<JsonNode> ofField = test == null ? comparison() : test;
         JsonNode absent = zeroValue(path);
-        return row -> select(row, path).anyMatch(field -> ofField.test(field.isMissingNode() ? absent : field));
+        return row -> select(row, path).anyMatch(field -> {
+            budget.spend(FIELD_STEPS);
+            return ofField.test(field.isMissingNode() ? absent : field);
+        });
     }
 
     /** Parses {@code any SELECTOR as NAME { CONDITION }}. One name is an element of a list or a key of a map; two are key and value. */
@@ -239,7 +260,9 @@ final class ConsulFilterParser {
                 : select(json.path(path.get(0)), path.subList(1, path.size()));
     }
 
-    private static boolean contains(JsonNode field, String value) {
+    private boolean contains(JsonNode field, String value) {
+        // A search compares up to the whole value at each position, but many characters in one step.
+        budget.spend(field.size() + (long) field.asText().length() * value.length() / 32);
         if (field.isArray()) {
             return elements(field).anyMatch(each -> each.asText().equals(value));
         }

@@ -8,6 +8,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import io.serviceregistry.node.protocol.consul.model.FilterBudget;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.protocol.http.ResponseBody;
 import io.serviceregistry.node.protocol.http.SharedResponseCache;
@@ -16,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -38,8 +40,11 @@ public final class ConsulResponses {
 
     private final Executor thread;
     private final SharedResponseCache shared;
+    private final SharedResponseCache costly;
 
-    ConsulResponses(Executor thread) {
+    /** {@code costly} builds the shared responses whose filters exceed their {@link FilterBudget} on {@code thread}. */
+    ConsulResponses(Executor thread, SharedResponseCache costly) {
+        this.costly = costly;
         this.thread = thread;
         this.shared = new SharedResponseCache(thread);
     }
@@ -54,14 +59,19 @@ public final class ConsulResponses {
             long minIndex,
             int instances,
             Supplier<SharedResponseCache.Content> newest) {
-        return shared.getCompressible(call.context(), key, minIndex, estimate(instances), newest);
+        Function<SharedResponseCache, CompletableFuture<SharedResponseCache.Response>> build =
+                cache -> cache.getCompressible(call.context(), key, minIndex, estimate(instances), newest);
+        return call.has("filter")
+                ? call.budget().run(() -> build.apply(shared), costlyThread -> build.apply(costly))
+                : build.apply(shared);
     }
 
     /** Builds a response that is not shared with other requests. */
     CompletableFuture<HttpResponse> single(ConsulRequest call, int instances, Supplier<HttpResponse> response) {
-        return CompletableFuture.supplyAsync(
-                        () -> MemoryLimitedResponses.build(call.context(), estimate(instances), response), thread)
+        Function<Executor, CompletableFuture<HttpResponse>> build = executor -> CompletableFuture.supplyAsync(
+                        () -> MemoryLimitedResponses.build(call.context(), estimate(instances), response), executor)
                 .thenCompose(built -> built);
+        return call.has("filter") ? call.budget().run(() -> build.apply(thread), build) : build.apply(thread);
     }
 
     private static long estimate(int instances) {

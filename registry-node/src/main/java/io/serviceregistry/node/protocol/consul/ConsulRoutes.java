@@ -18,15 +18,18 @@ import io.serviceregistry.node.protocol.consul.catalog.ConsulDatacenters;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import io.serviceregistry.node.protocol.consul.model.FilterBudget;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
 import io.serviceregistry.node.protocol.http.LenientQueryString;
 import io.serviceregistry.node.protocol.http.MemoryLimitedRequests;
 import io.serviceregistry.node.protocol.http.RawRequestPath;
 import io.serviceregistry.node.protocol.http.RequestMetricsDecorator;
+import io.serviceregistry.node.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -37,7 +40,9 @@ import java.util.regex.Pattern;
 record ConsulRoutes(
         List<ConsulOperation> operations,
         ConsulDatacenters datacenters,
-        ConsulCallerNodes callerNodes)
+        ConsulCallerNodes callerNodes,
+        Clock clock,
+        Executor costlyFilters)
         implements HttpRoutes {
     /**
      * The path prefixes below {@code /v1/} that are reserved for the Consul API, whether supported or not. {@code /v1/status} itself
@@ -122,7 +127,8 @@ record ConsulRoutes(
                 caller,
                 node(node, caller),
                 operation.path(),
-                name);
+                name,
+                new FilterBudget(clock, costlyFilters, () -> context.log().isComplete()));
         requireSupportedTarget(operation, call);
         return MemoryLimitedRequests.handle(
                 context, request, call::caller, () -> callerNodes.serve(operation, call, !node.isEmpty()));

@@ -13,6 +13,8 @@ import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
 import io.serviceregistry.node.protocol.consul.model.ConsulProbeDefinition;
 import io.serviceregistry.node.protocol.consul.model.ConsulReadOptions;
 import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
+import io.serviceregistry.node.protocol.consul.model.FilterBudget;
+import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import java.util.List;
 import java.util.Map;
@@ -67,12 +69,8 @@ class ConsulParsersFuzzTest {
                 "any not in Service.Tags",
                 "Service.Port == 1 or Service.Port == 2 and Service.Port == 3");
         for (String text : matching) {
-            assertThat(ConsulFilterParser.parse(text, ConsulFilterParser.HEALTH_SELECTORS))
-                    .as(text)
-                    .accepts(row);
-            assertThat(ConsulFilterParser.parse("not (" + text + ')', ConsulFilterParser.HEALTH_SELECTORS))
-                    .as(text)
-                    .rejects(row);
+            assertThat(parseFilter(text)).as(text).accepts(row);
+            assertThat(parseFilter("not (" + text + ')')).as(text).rejects(row);
         }
         for (String text : List.of(
                 "Service.ID matches `(`",
@@ -88,13 +86,11 @@ class ConsulParsersFuzzTest {
                 "any Checks as c { c.Status == passing } and c.Status == passing",
                 "any Service.Tags as a { any Service.Tags as b { b == x } }",
                 "(".repeat(9_000))) {
-            assertThatThrownBy(() -> ConsulFilterParser.parse(text, ConsulFilterParser.HEALTH_SELECTORS))
-                    .isInstanceOf(ConsulApiException.class);
+            assertThatThrownBy(() -> parseFilter(text)).isInstanceOf(ConsulApiException.class);
         }
         ParserFuzzer.text(
                 ConsulParsersFuzzTest.class, String.join(" and ", matching), ConsulApiException.class, text -> {
-                    var unused = ConsulFilterParser.parse(text, ConsulFilterParser.HEALTH_SELECTORS)
-                            .test(row);
+                    var unused = parseFilter(text).test(row);
                 });
     }
 
@@ -162,6 +158,17 @@ class ConsulParsersFuzzTest {
     }
 
     private static Predicate<String> compile(String regex) {
-        return new ConsulFilterRegexes("regex").compile(regex);
+        return new ConsulFilterRegexes("regex", budget()).compile(regex);
+    }
+
+    private static Predicate<JsonNode> parseFilter(String text) {
+        return ConsulFilterParser.parse(text, ConsulFilterParser.HEALTH_SELECTORS, budget(), bytes -> {});
+    }
+
+    /** Returns a budget that does not run out. */
+    private static FilterBudget budget() {
+        FilterBudget budget = new FilterBudget(new ManualClock(), Runnable::run, () -> false);
+        budget.spend(Long.MIN_VALUE / 2);
+        return budget;
     }
 }

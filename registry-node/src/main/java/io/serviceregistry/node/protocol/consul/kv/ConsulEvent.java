@@ -11,12 +11,15 @@ import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulFilterRegexes;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import io.serviceregistry.node.protocol.consul.model.FilterBudget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -39,6 +42,9 @@ record ConsulEvent(
         int lamportTime) {
     /** Consul's limit for an event, which must fit into a gossip message. */
     private static final int MAX_BYTES = 512;
+
+    /** The steps of a {@link FilterBudget} that it may take to find out that a filter is too large. */
+    private static final int INVALID_FILTER_STEPS = 100_000;
 
     private static final ObjectReader READER = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
@@ -69,7 +75,7 @@ record ConsulEvent(
         if (!event.tagFilter.isEmpty() && event.serviceFilter.isEmpty()) {
             throw new ConsulApiException(500, "Cannot provide tag filter without service filter");
         }
-        event.compileFilters();
+        event.compileFilters(call.budget(), steps -> {});
         return event;
     }
 
@@ -98,19 +104,24 @@ record ConsulEvent(
     }
 
     /** Returns true if a Consul node with the given services receives this event. */
-    boolean reaches(String node, Supplier<Stream<ConsulInstance>> services) {
+    boolean reaches(String node, Supplier<Stream<ConsulInstance>> services, FilterBudget budget) {
+        budget.addRow();
+        LongAdder compileSteps = new LongAdder();
+        List<Predicate<String>> filters;
         try {
-            List<Predicate<String>> filters = compileFilters();
-            return filters.get(0).test(node)
-                    && (serviceFilter.isEmpty()
-                            || services.get()
-                                    .anyMatch(service -> filters.get(1).test(service.name())
-                                            && (tagFilter.isEmpty()
-                                                    || service.document().service().tags().stream()
-                                                            .anyMatch(filters.get(2)))));
+            filters = compileFilters(budget, compileSteps::add);
         } catch (ConsulApiException invalidFilter) {
+            budget.spend(INVALID_FILTER_STEPS);
             return false;
         }
+        budget.spend(compileSteps.sum());
+        return filters.get(0).test(node)
+                && (serviceFilter.isEmpty()
+                        || services.get()
+                                .anyMatch(service -> filters.get(1).test(service.name())
+                                        && (tagFilter.isEmpty()
+                                                || service.document().service().tags().stream()
+                                                        .anyMatch(filters.get(2)))));
     }
 
     ObjectNode toJson() {
@@ -126,14 +137,20 @@ record ConsulEvent(
                 .put("LTime", lamportTime);
     }
 
-    private List<Predicate<String>> compileFilters() {
+    private List<Predicate<String>> compileFilters(FilterBudget budget, LongConsumer steps) {
         return List.of(
-                compile("node filter", nodeFilter),
-                compile("service filter", serviceFilter),
-                compile("tag filter", tagFilter));
+                compile("node filter", nodeFilter, budget, steps),
+                compile("service filter", serviceFilter, budget, steps),
+                compile("tag filter", tagFilter, budget, steps));
     }
 
-    private static Predicate<String> compile(String field, String regex) {
-        return regex.isEmpty() ? text -> true : new ConsulFilterRegexes(field).compile(regex);
+    private static Predicate<String> compile(String field, String regex, FilterBudget budget, LongConsumer steps) {
+        if (regex.isEmpty()) {
+            return text -> true;
+        }
+        ConsulFilterRegexes compiler = new ConsulFilterRegexes(field, budget);
+        Predicate<String> filter = compiler.compile(regex);
+        steps.accept(compiler.compileSteps());
+        return filter;
     }
 }

@@ -30,7 +30,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -111,9 +113,9 @@ record ConsulEventHandler(
                 .keys()
                 .view(call.caller(), prefix().namespace(), consistency, wait)
                 .thenCompose(from -> catalogs.atLeast(from.state().revision())
+                        .thenCompose(catalog -> receivedWithinBudget(call, from, catalog))
                         .thenComposeAsync(
-                                catalog -> {
-                                    List<ConsulEvent> events = received(call, from, catalog);
+                                events -> {
                                     long index = events.isEmpty()
                                             ? 1
                                             : events.get(events.size() - 1).index();
@@ -151,6 +153,13 @@ record ConsulEventHandler(
                                 responses.lists()));
     }
 
+    private CompletableFuture<List<ConsulEvent>> receivedWithinBudget(
+            ConsulRequest call, AuthorizedReadView from, ConsulCatalog catalog) {
+        Function<Executor, CompletableFuture<List<ConsulEvent>>> read =
+                thread -> CompletableFuture.supplyAsync(() -> received(call, from, catalog), thread);
+        return call.budget().run(() -> read.apply(responses.lists()), read);
+    }
+
     /** Returns the events with the requested name that reach the caller's Consul node, oldest first. */
     private List<ConsulEvent> received(ConsulRequest call, AuthorizedReadView from, ConsulCatalog catalog) {
         List<KeyValue> stored = stored(from);
@@ -162,7 +171,7 @@ record ConsulEventHandler(
                 .filter(entry -> KeyValueOperations.mayRead(from, entry.key()))
                 .flatMap(entry -> ConsulEvent.find(entry).stream())
                 .filter(event -> (name.isEmpty() || event.name().equals(name))
-                        && event.reaches(node, () -> authorized.visibleToAgent(catalog.ofNode(node))))
+                        && event.reaches(node, () -> authorized.visibleToAgent(catalog.ofNode(node)), call.budget()))
                 .toList();
     }
 

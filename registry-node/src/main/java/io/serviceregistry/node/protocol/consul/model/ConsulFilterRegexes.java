@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 
 /**
  * Compiles the regular expressions of one query or event filter. Uses RE2/J, which has Go's syntax and matches in linear time, so that no expression can
- * occupy a response thread by backtracking. Not thread-safe; the predicates are.
+ * occupy a response thread by backtracking. Each match spends the {@link FilterBudget}. Not thread-safe.
  */
 public final class ConsulFilterRegexes {
 
@@ -30,12 +30,36 @@ public final class ConsulFilterRegexes {
     private static final Pattern UNFOLDABLE =
             Pattern.compile("(?s)[\\x{1C80}-\\x{1C88}]|\\\\x\\{|\\[.*-\\\\?[\\x{1C80}-\\x{10FFFF}]");
 
+    /** A Unicode class, or a range beyond ASCII. Compiling one may copy a table of 5 KiB, or fold the case of 7,000 characters. */
+    private static final Pattern LARGE_CLASS = Pattern.compile("\\\\[pP]|-\\\\?[^\\x00-\\x7F]");
+
+    /** The number of instructions that a {@link #LARGE_CLASS} counts as. */
+    private static final int LARGE_CLASS_INSTRUCTIONS = 20;
+
+    /** Approximate heap size of an instruction, with the state of a matcher. */
+    private static final int INSTRUCTION_BYTES = 256;
+
+    /** The steps of the budget that compiling an instruction takes. */
+    private static final int COMPILE_STEPS = 100;
+
     private final String field;
+    private final FilterBudget budget;
     private int instructions;
 
     /** Creates a compiler whose errors name the given field. */
-    public ConsulFilterRegexes(String field) {
+    public ConsulFilterRegexes(String field, FilterBudget budget) {
         this.field = field;
+        this.budget = budget;
+    }
+
+    /** Returns the approximate heap size of the expressions that were compiled. */
+    public long estimatedBytes() {
+        return (long) instructions * INSTRUCTION_BYTES;
+    }
+
+    /** Returns the steps of a {@link FilterBudget} that compiling the expressions took. */
+    public long compileSteps() {
+        return (long) instructions * COMPILE_STEPS;
     }
 
     /** Returns a predicate that is true if any part of a text matches. */
@@ -47,13 +71,22 @@ public final class ConsulFilterRegexes {
             throw invalid(
                     regex, "with the flag i, no \\x{...}, no U+1C80 to U+1C88, and no range that ends above U+1C7F");
         }
+        for (Matcher found = LARGE_CLASS.matcher(regex); found.find(); ) {
+            instructions += LARGE_CLASS_INSTRUCTIONS;
+        }
+        if (instructions > MAX_INSTRUCTIONS) {
+            throw tooLarge(regex);
+        }
         try {
             Pattern pattern = Pattern.compile(regex);
             instructions += pattern.programSize();
             if (instructions > MAX_INSTRUCTIONS) {
                 throw tooLarge(regex);
             }
-            return text -> pattern.matcher(text).find();
+            return text -> {
+                budget.spend((text.length() + 1L) * pattern.programSize());
+                return pattern.matcher(text).find();
+            };
         } catch (PatternSyntaxException e) {
             throw invalid(regex, "a regular expression in RE2 syntax: " + e.getDescription());
         }
@@ -75,7 +108,8 @@ public final class ConsulFilterRegexes {
     }
 
     private ConsulApiException tooLarge(String regex) {
-        return invalid(regex, "at most " + MAX_LENGTH + " characters, and fewer or shorter repetitions");
+        return invalid(
+                regex, "at most " + MAX_LENGTH + " characters, and fewer or shorter repetitions and Unicode classes");
     }
 
     private ConsulApiException invalid(String regex, String expected) {

@@ -29,7 +29,8 @@ public record ConsulRequest(
         ApiCaller caller,
         ConsulInstanceData.Node node,
         String route,
-        String name) {
+        String name,
+        FilterBudget budget) {
     /**
      * Maximum request body size, equal to the limit of an instance's origin document. A registration keeps its body in memory while it
      * waits for a leader.
@@ -46,12 +47,12 @@ public record ConsulRequest(
     }
 
     public ConsulRequest withNode(ConsulInstanceData.Node other) {
-        return new ConsulRequest(context, request, query, caller, other, route, name);
+        return new ConsulRequest(context, request, query, caller, other, route, name, budget);
     }
 
     public ConsulRequest withoutParameter(String parameter) {
         QueryParams others = query.toBuilder().removeAndThen(parameter).build();
-        return new ConsulRequest(context, request, others, caller, node, route, name);
+        return new ConsulRequest(context, request, others, caller, node, route, name, budget);
     }
 
     public boolean has(String parameter) {
