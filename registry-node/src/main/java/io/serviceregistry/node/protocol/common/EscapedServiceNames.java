@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.common;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -11,17 +12,23 @@ import java.util.regex.Pattern;
  * storage format and must not change.
  */
 public final class EscapedServiceNames {
-    private static final Pattern NOT_ALLOWED = Pattern.compile("[^\\w.-]");
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
     private static final Pattern ESCAPE = Pattern.compile("_x([0-9A-F]{4})_");
 
     private EscapedServiceNames() {}
 
     public static String escape(String name) {
-        return NOT_ALLOWED.matcher(name).replaceAll(found -> {
-            StringBuilder escaped = new StringBuilder();
-            found.group().chars().forEach(unit -> escaped.append("_x%04X_".formatted(unit)));
-            return escaped.toString();
-        });
+        // A request may name 30,000 characters, so this runs no formatter or matcher for each of them.
+        StringBuilder escaped = new StringBuilder(name.length());
+        for (int i = 0; i < name.length(); i++) {
+            char unit = name.charAt(i);
+            if (unit < 0x80 && (Character.isLetterOrDigit(unit) || "_.-".indexOf(unit) >= 0)) {
+                escaped.append(unit);
+            } else {
+                escaped.append("_x").append(HEX.toHexDigits(unit)).append('_');
+            }
+        }
+        return escaped.toString();
     }
 
     /** Unescapes a registry service name. Returns it unchanged if it is not the exact encoding of valid text. */
