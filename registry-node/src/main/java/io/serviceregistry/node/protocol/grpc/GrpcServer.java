@@ -77,7 +77,7 @@ public final class GrpcServer implements ProtocolServer {
                 .intercept(redirector)
                 .intercept(new ReconnectInterceptor(listener.quota().reconnects(), listener.tls()))
                 .addService(ServerInterceptors.intercept(
-                        limited.apply(health.getHealthService().bindService()), streams))
+                        limited.apply(health.getHealthService().bindService()), streams, new ShortStatusInterceptor()))
                 .addServices(
                         ErrorDetailsReflection.isAvailable()
                                 ? List.of(ServerInterceptors.intercept(
