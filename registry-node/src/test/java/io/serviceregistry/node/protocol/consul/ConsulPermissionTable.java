@@ -99,6 +99,13 @@ public final class ConsulPermissionTable {
                 .toList();
     }
 
+    /** Returns a valid request for each operation: its method, its path and an optional body. */
+    public static List<String> requests() {
+        return rows().stream()
+                .map(row -> row.request().replaceFirst(" ", " /v1/"))
+                .toList();
+    }
+
     /** Calls each operation without a token, with an invalid token, without the required permission, and with it. */
     public static void verifyAllOperations(boolean kvEnabled, Client client) throws Exception {
         for (Row row : rows()) {
