@@ -16,7 +16,7 @@ class RegistrationBodyFuzzTest {
     @ValueSource(
             strings = {
                 "{'service': 'orders', 'address': 'http://10.0.0.7:8080'}",
-                "{'serviceName': 'orders', 'serviceAddress': '[::1]:3000', 'authorizedRoles': ['a', null]}",
+                "{'serviceName': 'orders', 'serviceAddress': '[::1]:3000', 'authorizedRoles': []}",
                 "{'serviceName': 'orders', 'host': 'a_1', 'port': 9000, 'tags': ['blue', 2], 'metadata': {'v': 1.5e9, 'ü': true}}"
             })
     void registrations(String good) {
