@@ -216,8 +216,9 @@ class PortLimitsClusterTest {
 
         assertThatThrownBy(() -> node.call(port, message, "identity"))
                 .hasMessageContaining("exceeds maximum size " + (mebibytes << 20));
-        // gRPC stops decompressing at the limit, and does not report the reason to the client.
-        assertThatThrownBy(() -> node.call(port, message, "gzip")).hasMessageStartingWith("UNKNOWN");
+        // gRPC stops decompressing at the limit. Only the client port reports the reason.
+        assertThatThrownBy(() -> node.call(port, message, "gzip"))
+                .hasMessageStartingWith(port == PortType.GRPC ? "RESOURCE_EXHAUSTED" : "UNKNOWN");
     }
 
     @ParameterizedTest
