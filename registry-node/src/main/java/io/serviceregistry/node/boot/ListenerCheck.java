@@ -45,7 +45,7 @@ record ListenerCheck(NodeConfig config, List<ListenerSettings> listeners) {
         }
     }
 
-    /** Returns a warning if a listener's host is not an address of this machine. It is no error, because a build machine may check the file. */
+    /** Describes a listener whose host is not an address of this machine. {@code --check} only warns, because it may run on a build machine. */
     Optional<String> findForeignHost() {
         for (ListenerSettings listener : listeners) {
             try (Socket probe = new Socket(Proxy.NO_PROXY)) {

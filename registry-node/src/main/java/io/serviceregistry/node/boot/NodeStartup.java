@@ -29,6 +29,7 @@ import io.serviceregistry.node.time.SystemClock;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -174,6 +175,10 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks, 
     private void requireFreePorts(NodeTls tls) throws StartException, PortInUseException, IOException {
         ListenerCheck check = ListenerCheck.of(config, tls);
         check.requireDistinct();
+        Optional<String> foreignHost = check.findForeignHost();
+        if (foreignHost.isPresent()) {
+            throw new StartException(ExitCode.START_FAILED, foreignHost.get());
+        }
         for (ListenerSettings listener : check.listeners()) {
             listener.requireFree();
         }
