@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.text.ConsulJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -23,7 +23,6 @@ public final class ConsulCatalogReader {
     private static final int MAX_BYTES = 32 << 20;
 
     private static final int TIMEOUT_MILLIS = 30_000;
-    private static final JsonMapper JSON = new JsonMapper();
 
     private final String url;
     private final String token;
@@ -88,10 +87,10 @@ public final class ConsulCatalogReader {
                 if (body.length > MAX_BYTES) {
                     throw failure(path, "the response exceeds " + MAX_BYTES + " bytes");
                 }
-                return JSON.readTree(body);
+                return ConsulJson.READER.readTree(body);
             }
         } catch (JsonProcessingException e) {
-            throw failure(path, "the response is not JSON");
+            throw failure(path, "the response " + ConsulJson.describe(e));
         } catch (IOException e) {
             throw failure(path, e.toString());
         }

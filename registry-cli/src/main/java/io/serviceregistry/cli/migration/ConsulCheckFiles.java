@@ -2,10 +2,10 @@ package io.serviceregistry.cli.migration;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.text.ConsulJson;
 import io.serviceregistry.cli.text.UserTextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,8 +21,6 @@ import java.util.stream.Stream;
  * {@code checks} of its data directory, and its API does not return them.
  */
 public final class ConsulCheckFiles {
-    private static final JsonMapper JSON = new JsonMapper();
-
     private record CheckKey(String node, String id) {}
 
     private final Map<CheckKey, ObjectNode> definitions = new HashMap<>();
@@ -58,7 +56,7 @@ public final class ConsulCheckFiles {
 
     private void add(Path file) throws IOException {
         try {
-            JsonNode saved = JSON.readTree(UserTextFileReader.read(file));
+            JsonNode saved = ConsulJson.READER.readTree(UserTextFileReader.read(file));
             if (saved.path("ChkType") instanceof ObjectNode definition) {
                 definitions.put(
                         new CheckKey(
@@ -67,7 +65,7 @@ public final class ConsulCheckFiles {
                         definition);
             }
         } catch (JsonProcessingException e) { // its message could quote the token in the file
-            throw new CliException(CliExitCode.USAGE, "INVALID_FILE", file + " is not JSON");
+            throw new CliException(CliExitCode.USAGE, "INVALID_FILE", file + " " + ConsulJson.describe(e));
         }
     }
 }

@@ -2,14 +2,12 @@ package io.serviceregistry.cli.agent.consul.upstream;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.serviceregistry.cli.text.ConsulJson;
 import java.util.Optional;
 
 /** A complete response of the Consul API: JSON, one line of text for an error, or nothing. */
 public record ConsulReply(int status, String body) {
     public static final ConsulReply OK = new ConsulReply(200, "");
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     public boolean isOk() {
         return status == 200;
@@ -23,7 +21,9 @@ public record ConsulReply(int status, String body) {
     /** Returns the parsed body, or empty if the request failed or the body is not JSON. */
     public Optional<JsonNode> findJson() {
         try {
-            return isOk() ? Optional.of(JSON.readTree(body)).filter(JsonNode::isContainerNode) : Optional.empty();
+            return isOk()
+                    ? Optional.of(ConsulJson.READER.readTree(body)).filter(JsonNode::isContainerNode)
+                    : Optional.empty();
         } catch (JsonProcessingException e) {
             return Optional.empty();
         }

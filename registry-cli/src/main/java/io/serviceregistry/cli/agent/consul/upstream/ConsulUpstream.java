@@ -7,6 +7,7 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.serviceregistry.cli.text.ConsulJson;
 import io.serviceregistry.cli.time.CliClock;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
@@ -162,7 +163,11 @@ public final class ConsulUpstream {
             }
             body.writeBytes(ByteBufUtil.getBytes(content.content()));
             if (content instanceof LastHttpContent) {
-                reply.complete(new ConsulReply(status, body.toString(UTF_8)));
+                String text = body.toString(UTF_8);
+                reply.complete(
+                        ConsulJson.isTooLarge(text)
+                                ? new ConsulReply(500, "The response of the registry " + ConsulJson.TOO_LARGE)
+                                : new ConsulReply(status, text));
             }
         }
 
