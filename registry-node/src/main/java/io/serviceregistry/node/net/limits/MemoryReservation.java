@@ -26,6 +26,7 @@ public final class MemoryReservation implements AutoCloseable {
     private final String caller;
     private final AtomicInteger callsOfConnection;
     private final int objectBytes;
+    private final long maxCallBytes;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** False until the call first uses pool memory. Most calls never do, and so never take the lock of the pool. */
@@ -34,6 +35,7 @@ public final class MemoryReservation implements AutoCloseable {
     private ResponseMemoryQueue queue;
     private @Nullable Ticket ticket;
     private @Nullable SharedResponse shared;
+    private long retainedBytes;
     private long reservedBytes;
     private long unreadBytes;
     private long readBytes;
@@ -44,6 +46,7 @@ public final class MemoryReservation implements AutoCloseable {
             String caller,
             AtomicInteger callsOfConnection,
             int objectBytes,
+            long maxCallBytes,
             Runnable disconnect) {
         this.pool = pool;
         this.caller = caller;
@@ -51,6 +54,7 @@ public final class MemoryReservation implements AutoCloseable {
         this.disconnect = disconnect;
         this.queue = pool.small;
         this.objectBytes = objectBytes;
+        this.maxCallBytes = maxCallBytes;
         pool.callBytes.addAndGet(objectBytes);
         callsOfConnection.incrementAndGet();
     }
@@ -62,6 +66,25 @@ public final class MemoryReservation implements AutoCloseable {
     /** Returns a new reservation of the same caller, for a response that is built on behalf of several calls. */
     public MemoryReservation sibling() {
         return pool.open(caller, () -> {});
+    }
+
+    /**
+     * Raises what the call counts in the memory for open calls, beyond the size with which it was admitted, until it finishes.
+     *
+     * @throws ResponseMemoryException if that exceeds the limit under which the call was admitted
+     */
+    public void retain(long bytes) {
+        used = true;
+        synchronized (pool) {
+            if (closed.get() || bytes <= retainedBytes) {
+                return;
+            }
+            if (pool.callBytes.get() + bytes - retainedBytes > maxCallBytes) {
+                throw pool.tooManyCalls();
+            }
+            pool.callBytes.addAndGet(bytes - retainedBytes);
+            retainedBytes = bytes;
+        }
     }
 
     /** Builds a response once its memory is available, on this thread if it already is. Never completes if the call finishes first. */
@@ -247,6 +270,7 @@ public final class MemoryReservation implements AutoCloseable {
         callsOfConnection.decrementAndGet();
         if (used) {
             synchronized (pool) {
+                pool.callBytes.addAndGet(-retainedBytes);
                 expire();
                 holdShared(null);
                 update(queue, 0, 0);

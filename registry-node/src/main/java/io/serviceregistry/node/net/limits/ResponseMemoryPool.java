@@ -110,16 +110,25 @@ public final class ResponseMemoryPool implements CacheSweeper.Sweepable {
     public MemoryReservation admit(ConnectionSlot connection, int objectBytes, boolean priority, Runnable disconnect) {
         long reserve = priority ? maxCallBytes / 8 : connection.calls.get() == 0 ? maxCallBytes / 16 : 0;
         if (callBytes.get() >= maxCallBytes + reserve) {
-            throw new ResponseMemoryException(
-                    "too many open calls: they use the memory limit of " + maxCallBytes + " bytes", maxCallBytes);
+            throw tooManyCalls();
         }
         return new MemoryReservation(
-                this, connection.address().getHostAddress(), connection.calls, objectBytes, disconnect);
+                this,
+                connection.address().getHostAddress(),
+                connection.calls,
+                objectBytes,
+                maxCallBytes + reserve,
+                disconnect);
+    }
+
+    ResponseMemoryException tooManyCalls() {
+        return new ResponseMemoryException(
+                "too many open calls: they use the memory limit of " + maxCallBytes + " bytes", maxCallBytes);
     }
 
     /** Returns a reservation that does not count as an open call, for a shared response or for a whole DNS connection. */
     public MemoryReservation open(String caller, Runnable disconnect) {
-        return new MemoryReservation(this, caller, new AtomicInteger(), 0, disconnect);
+        return new MemoryReservation(this, caller, new AtomicInteger(), 0, maxCallBytes, disconnect);
     }
 
     /** Throws {@link ResponseMemoryException} if a response is larger than half of the pool. */

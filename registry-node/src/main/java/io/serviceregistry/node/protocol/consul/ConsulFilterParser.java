@@ -87,7 +87,7 @@ final class ConsulFilterParser {
                 all.size() < 2 ? String.join("", all) : '(' + String.join(") and (", all) + ')',
                 selectors,
                 call.budget(),
-                MemoryLimitedRequests.parsedMemory(call.context(), call.request()));
+                bytes -> MemoryLimitedRequests.retain(call.context(), call.request(), bytes));
     }
 
     /** Returns the filter. {@code memory} reserves its estimated size in bytes, which a blocking query retains while it waits. */

@@ -72,7 +72,7 @@ record ConsulRoutes(
 
     @Override
     public void addTo(ServerBuilder server) {
-        HttpService service = (context, request) -> HttpResponse.of(request.aggregate()
+        HttpService service = (context, request) -> HttpResponse.of(MemoryLimitedRequests.aggregate(request)
                 .thenCompose(aggregated -> completedFuture(aggregated)
                         .thenCompose(any -> serve(context, aggregated))
                         .exceptionally(failure -> ConsulApiException.of(failure).toResponse())));

@@ -12,6 +12,8 @@ import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
+import io.serviceregistry.node.net.limits.RequestMemoryException;
+import io.serviceregistry.node.net.limits.ResponseMemoryException;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ConditionalWrites;
 import io.serviceregistry.node.protocol.http.ProblemDetails;
@@ -41,9 +43,12 @@ final class EurekaResponses {
      */
     static AggregatedHttpResponse failure(Throwable thrown) {
         ProblemDetails problem = ProblemMapper.of(withEurekaFieldNames(thrown), ApiErrors.CallKind.READ);
+        Throwable cause = ApiErrors.cause(thrown);
         boolean retryable = problem.status().equals(HttpStatus.GATEWAY_TIMEOUT)
                 || ConditionalWrites.isConflict(thrown)
-                || ApiErrors.cause(thrown) instanceof FeatureLevelRequiredException;
+                || cause instanceof FeatureLevelRequiredException
+                || cause instanceof RequestMemoryException
+                || (cause instanceof ResponseMemoryException full && !full.isTooLarge());
         return error(retryable ? HttpStatus.SERVICE_UNAVAILABLE : problem.status(), problem.detail());
     }
 

@@ -214,8 +214,7 @@ public final class EurekaRoutes implements HttpRoutes {
             ServiceRequestContext ctx,
             EurekaRequest call,
             Function<JsonNode, CompletableFuture<AggregatedHttpResponse>> write) {
-        CompletableFuture<AggregatedHttpResponse> response = ctx.request()
-                .aggregate()
+        CompletableFuture<AggregatedHttpResponse> response = MemoryLimitedRequests.aggregate(ctx.request())
                 .thenCompose(request -> MemoryLimitedRequests.handle(
                                 ctx,
                                 request,

@@ -22,7 +22,9 @@ import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.net.limits.ConnectionSlot;
 import io.serviceregistry.node.net.limits.ParsedRequestPool;
 import io.serviceregistry.node.net.limits.RequestMemoryException;
+import io.serviceregistry.node.net.limits.ResponseMemoryException;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
+import io.serviceregistry.node.protocol.common.ApiMethodInvoker;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,6 +46,9 @@ final class LimitedRequestParser<Q, R> implements ServerCallHandler<InputStream,
     /** Bytes that a request may hold uncounted until the client ends it. The transport counts as much for each open request. */
     private static final int EXEMPT_WAITING_BYTES = 2 << 10;
 
+    /** Estimated size up to which a watch or long poll counts only as an ordinary open call. */
+    private static final int ORDINARY_BYTES = 4 << 10;
+
     private static final Marshaller<InputStream> UNPARSED = new Marshaller<>() {
         @Override
         public InputStream stream(InputStream message) {
@@ -61,6 +66,9 @@ final class LimitedRequestParser<Q, R> implements ServerCallHandler<InputStream,
     private final Executor pool;
     private final boolean oneRequest;
     private final int exemptBytes;
+
+    /** True if the server streams the responses or may wait for a change, so that the client chooses how long the call lasts. */
+    private final boolean longLived;
 
     /** Null if the method reads the bytes itself, as xDS does. */
     private final @Nullable Message prototype;
@@ -81,6 +89,8 @@ final class LimitedRequestParser<Q, R> implements ServerCallHandler<InputStream,
                 ? message
                 : null;
         this.parser = prototype == null ? null : DiscardUnknownFieldsParser.wrap(prototype.getParserForType());
+        this.longLived = !descriptor.getType().serverSendsOneMessage()
+                || (prototype != null && ApiMethodInvoker.mayWait(prototype.getDescriptorForType()));
     }
 
     /** Returns the service with a parser in front of each method. A call that has waited for authentication continues on {@code pool}. */
@@ -149,7 +159,7 @@ final class LimitedRequestParser<Q, R> implements ServerCallHandler<InputStream,
         private final ServerCall.Listener<Q> next;
         private final ConnectionSlot slot;
 
-        /** The only request of the call. It is not parsed until the client has ended the call, which may take half a minute. */
+        /** The only request of the call. gRPC keeps it compressed until the client ends the call, and passes it on only then. */
         private byte @Nullable [] waiting;
 
         private ParsedRequestPool.@Nullable Reservation memory;
@@ -249,7 +259,7 @@ final class LimitedRequestParser<Q, R> implements ServerCallHandler<InputStream,
             try {
                 long bytes = estimatedBytes(request);
                 if (bytes <= exemptBytes) {
-                    deliver(request);
+                    deliver(request, bytes);
                     return;
                 }
                 ParsedRequestPool.Reservation reserved = slot.parsedRequests().open();
@@ -257,15 +267,15 @@ final class LimitedRequestParser<Q, R> implements ServerCallHandler<InputStream,
                 CompletableFuture<?> known = admission.authenticateInAdvance(CallerContext.current());
                 if (known.isDone() && !known.isCompletedExceptionally()) {
                     reserved.growTo(bytes);
-                    deliver(request);
+                    deliver(request, bytes);
                     return;
                 }
-                // An unknown caller can hold no more than the bytes that it has sent.
+                // Until the caller is known, only the decompressed bytes exist.
                 reserved.growTo(request.length);
                 var unused = known.whenCompleteAsync(
                         (done, failure) -> resume(request, bytes, failure),
                         Context.current().fixedContextExecutor(pool));
-            } catch (FieldValidationException | RequestMemoryException e) {
+            } catch (FieldValidationException | RequestMemoryException | ResponseMemoryException e) {
                 reject(e);
             }
         }
@@ -280,15 +290,28 @@ final class LimitedRequestParser<Q, R> implements ServerCallHandler<InputStream,
             }
             try {
                 Objects.requireNonNull(memory).growTo(bytes);
-                deliver(request);
+                deliver(request, bytes);
             } catch (RuntimeException e) {
                 reject(e);
             }
         }
 
-        private void deliver(byte[] request) {
-            next.onMessage(parse(request));
+        private void deliver(byte[] request, long bytes) {
+            Q parsed = parse(request);
+            if (longLived && bytes > ORDINARY_BYTES && parsed instanceof Message message) {
+                countAsOpenCall(message);
+            }
+            next.onMessage(parsed);
             next.onHalfClose();
+            if (longLived && memory != null) {
+                memory.close();
+            }
+        }
+
+        /** Counts what is left of a request without its unknown fields. A string may take twice the bytes of its encoding. */
+        private void countAsOpenCall(Message request) {
+            byte[] kept = request.toByteArray();
+            ResponseMemoryInterceptor.reservation().retain(estimatedBytes(kept) + kept.length);
         }
 
         private void reject(Throwable cause) {

@@ -41,7 +41,7 @@ public record MemoryLimitedResponses(ResponseMemoryPool budget) implements HttpR
     private static final int REQUEST_BYTES = 12 << 10;
 
     /** The bytes of an ordinary request's headers and body, which {@link #REQUEST_BYTES} includes. */
-    private static final int ORDINARY_BYTES = 4 << 10;
+    static final int ORDINARY_BYTES = 4 << 10;
 
     public static MemoryReservation reservation(ServiceRequestContext ctx) {
         return Objects.requireNonNull(ctx.attr(RESERVATION));

@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.linecorp.armeria.common.HttpMethod;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
+import io.serviceregistry.proto.v1.RenewRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -53,6 +54,10 @@ record RestBinding(MethodDescriptor method, HttpMethod http, PathTemplate path, 
     /** Returns true if this is the long-poll variant of a streaming method, with one response per request. */
     boolean isLongPoll() {
         return path.text().endsWith(":poll");
+    }
+
+    boolean isRenewal() {
+        return method.getInputType().equals(RenewRequest.getDescriptor());
     }
 
     /** Returns true if the method belongs to {@code FederationService}, whose responses may come from another cluster. */

@@ -11,6 +11,7 @@ import io.serviceregistry.node.consumer.ConsumerProtocol;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.common.ApiMethodInvoker;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
+import io.serviceregistry.node.protocol.http.MemoryLimitedRequests;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.protocol.http.ProblemMapper;
 import io.serviceregistry.node.protocol.http.RequestMetricsDecorator;
@@ -90,7 +91,7 @@ record RestWatchHandler(
     }
 
     private HttpResponse serve(HttpRequest request, Supplier<HttpResponse> open) {
-        return HttpResponse.of(request.aggregate().thenApply(whole -> {
+        return HttpResponse.of(MemoryLimitedRequests.aggregate(request).thenApply(whole -> {
             try {
                 reader.requireNoBody(whole);
                 return open.get();

@@ -47,10 +47,13 @@ record UnaryRestHandler(
 
     @Override
     public HttpResponse serve(ServiceRequestContext ctx, HttpRequest request) {
-        return HttpResponse.of(request.aggregate()
-                .thenCompose(whole -> MemoryLimitedRequests.handle(
-                                ctx, whole, () -> HttpCallerResolver.of(ctx), () -> handle(ctx, whole))
-                        .exceptionally(failure -> problem(failure, false))));
+        return HttpResponse.of(MemoryLimitedRequests.aggregate(request).thenCompose(whole -> {
+            if (binding.isRenewal()) {
+                MemoryLimitedRequests.exemptRenewal(ctx, whole);
+            }
+            return MemoryLimitedRequests.handle(ctx, whole, () -> HttpCallerResolver.of(ctx), () -> handle(ctx, whole))
+                    .exceptionally(failure -> problem(failure, false));
+        }));
     }
 
     private CompletableFuture<HttpResponse> handle(ServiceRequestContext ctx, AggregatedHttpRequest request) {

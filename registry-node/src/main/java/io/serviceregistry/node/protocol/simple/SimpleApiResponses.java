@@ -31,7 +31,7 @@ final class SimpleApiResponses {
             HttpRequest request,
             Function<LenientJsonObject, CompletableFuture<HttpResponse>> call) {
         // The server's error handler responds if the body is too large or truncated.
-        return HttpResponse.of(request.aggregate()
+        return HttpResponse.of(MemoryLimitedRequests.aggregate(request)
                 .thenCompose(body -> JsonRequestParser.checkContentType(body)
                         .map(problem -> CompletableFuture.completedFuture(problem.toHttpResponse()))
                         .orElseGet(() -> MemoryLimitedRequests.handle(

@@ -183,6 +183,7 @@ public final class GrpcApiFixture implements AutoCloseable {
     /** The services of the gRPC port: those of the public API, and xDS. */
     final List<BindableService> allServices;
 
+    final ListenerSettings listener = loopback("cluster.members[0].grpc", 0);
     final GrpcServer server;
     public final PeerServer peers;
     final ManagedChannel channel;
@@ -286,7 +287,7 @@ public final class GrpcApiFixture implements AutoCloseable {
         allServices = Stream.concat(services.stream(), Stream.of(new BidiStreamGrpcService(xds)))
                 .toList();
         server = new GrpcServer(
-                loopback("cluster.members[0].grpc", 0),
+                listener,
                 allServices,
                 limits,
                 admission,

@@ -2,12 +2,22 @@ package io.serviceregistry.node.protocol.grpc;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.stub.ClientCalls;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.permission.AccessRule;
+import io.serviceregistry.node.net.limits.ParsedRequestPools;
+import io.serviceregistry.node.net.limits.RequestMemoryException;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.RawGrpcCall;
 import io.serviceregistry.proto.v1.InstanceSpec;
@@ -76,6 +86,27 @@ class LimitedRequestParserTest {
         node.beforeBarrier = () -> node.applyAsOperator(AuthFixtures.grant("new", AccessRule.EVERYTHING));
 
         assertThat(send(AuthFixtures.token("new"), "Register", LARGE)).startsWith("INVALID_ARGUMENT");
+    }
+
+    @Test
+    void anOpenWatchHoldsNoMemoryForLargeRequests() {
+        ClientCall<HealthCheckRequest, HealthCheckResponse> call =
+                node.channel("").newCall(HealthGrpc.getWatchMethod(), CallOptions.DEFAULT);
+        UnknownFieldSet.Field padding = UnknownFieldSet.Field.newBuilder()
+                .addLengthDelimited(ByteString.copyFrom(new byte[500_000]))
+                .build();
+        HealthCheckRequest padded = HealthCheckRequest.newBuilder()
+                .setUnknownFields(
+                        UnknownFieldSet.newBuilder().addField(15, padding).build())
+                .build();
+
+        assertThat(ClientCalls.blockingServerStreamingCall(call, padded).hasNext())
+                .isTrue();
+
+        await().ignoreException(RequestMemoryException.class)
+                .untilAsserted(
+                        () -> ParsedRequestPools.fill(node.listener.quota()).close());
+        call.cancel("done", null);
     }
 
     private String send(String token, String method, byte[] request) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.serviceregistry.node.config.section.WebUiConfig;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.protocol.grpc.InProcessGrpcInvoker;
 import io.serviceregistry.node.protocol.http.ClusterConfigs;
@@ -37,13 +38,14 @@ final class RestServerFixture implements AutoCloseable {
     static final String PAYMENTS = "/v1/namespaces/default/services/payments";
 
     final GrpcApiFixture node = GrpcApiFixture.open();
+    final ListenerSettings listener = GrpcApiFixture.loopback("cluster.members[0].http", 0);
     private final HttpServer server;
     private final HttpClient client = HttpClient.newHttpClient();
     private final ObjectMapper json = new ObjectMapper();
 
     private RestServerFixture() throws Exception {
         server = new HttpServer(
-                GrpcApiFixture.loopback("cluster.members[0].http", 0),
+                listener,
                 List.of(
                         new CrossOriginPolicy(
                                 ClusterConfigs.withHttpAddresses(MEMBER), NodeTlsMode.OFF, WebUiConfig.DEFAULT),
