@@ -55,6 +55,8 @@ public final class HttpServer implements ProtocolServer {
                 .idleTimeout(port.idleTime())
                 .gracefulShutdownTimeout(QUIET_PERIOD, SHUTDOWN_TIMEOUT)
                 .disableServerHeader()
+                // The error handler logs what is unexpected. Armeria would also log a caller's oversized body.
+                .unloggedExceptionsReportIntervalMillis(0)
                 .errorHandler(new HttpErrorHandler());
         routes.forEach(each -> each.addTo(builder));
         builder.decorator(HttpCallerResolver.addressDecorator(listener.proxies()));
