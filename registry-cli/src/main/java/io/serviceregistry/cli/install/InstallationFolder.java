@@ -72,7 +72,9 @@ public record InstallationFolder(CertsFolder certs) {
         List<NodeSubjectAltNames> members = members();
         if (members.isEmpty()) {
             throw new CliException(
-                    CliExitCode.NOT_FOUND, "NO_FILE", certs.root() + " is not a directory of 'cluster init'");
+                    CliExitCode.NOT_FOUND,
+                    "NO_FILE",
+                    certs.root().toAbsolutePath() + " does not exist, or 'cluster init' has not written it");
         }
         return new InstallationSettings(members).addresses(DefaultPorts.GRPC);
     }
@@ -89,6 +91,13 @@ public record InstallationFolder(CertsFolder certs) {
                 !prepared.isEmpty() || !certs.hasCa() || certs.nodeIds().isEmpty(),
                 certs.root() + " has the certificates of nodes that 'cluster init' has not prepared: use 'certs add' or"
                         + " 'certs renew' for them, or another directory for a new cluster");
+        Path parent = certs.root().toAbsolutePath().normalize().resolveSibling("");
+        require(
+                !prepared.isEmpty()
+                        || !new InstallationFolder(new CertsFolder(parent))
+                                .hasCluster(nodes.get(0).clusterId()),
+                parent
+                        + " is the directory of this cluster: pass it as DIR, instead of creating a second CA inside it");
         InstallationSettings settings = new InstallationSettings(
                 Stream.concat(prepared.stream(), nodes.stream()).toList());
         validate(settings.members());
@@ -114,6 +123,10 @@ public record InstallationFolder(CertsFolder certs) {
         return issued;
     }
 
+    private boolean hasCluster(String clusterId) {
+        return members().stream().anyMatch(member -> member.clusterId().equals(clusterId));
+    }
+
     /** Stages a new operator token and the CA beside it, and returns the content of the nodes' {@code auth.operators} file. */
     private byte[] stageOperator(StagedFiles files) throws IOException {
         Token token = Token.generate("admin");
@@ -132,7 +145,8 @@ public record InstallationFolder(CertsFolder certs) {
             require(
                     ids.add(id),
                     "node id: '" + id + "' is given twice, or " + certs.root()
-                            + " already has it (for new certificates, use 'certs renew')");
+                            + " already has it (for new certificates, use 'certs renew'; to correct a cluster that was"
+                            + " never installed, delete the directory)");
             require(
                     !host.startsWith("*") && !host.matches("[0.:]+"),
                     "host: '" + host + "' (expected: the name or address at which the other nodes reach " + id + ')');

@@ -53,10 +53,9 @@ final class SecurityCheck {
                     ExitCode.CONFIG,
                     cause.get() + ", so the node needs " + String.join(" and ", missing)
                             + ". Either secure the cluster: prepare a new one with 'registryctl cluster init', or follow"
-                            + " docs/operations/security.md for a running one. Or set " + NodeConfig.INSECURE
-                            + ": true ("
-                            + ConfigKeys.envVariable(NodeConfig.INSECURE)
-                            + "=true), which lets anyone who can reach the node read and change all data.");
+                            + " docs/operations/security.md for a running one. Or set "
+                            + ConfigKeys.envVariable(NodeConfig.INSECURE) + "=true (in the file, " + NodeConfig.INSECURE
+                            + ": true), which lets anyone who can reach the node read and change all data.");
         }
     }
 

@@ -33,8 +33,9 @@ public final class ClusterBootstrapCommand extends CliCommand {
     @Option(
             names = "--wait",
             paramLabel = "DURATION",
-            description = "Wait up to this long for the nodes to start and to become healthy. Default: 2m.")
-    private Duration wait = Duration.ofMinutes(2);
+            description =
+                    "Wait up to this long for the nodes to start and to become healthy. Default: --timeout if set, or 2m.")
+    private @Nullable Duration wait;
 
     @Override
     protected void execute() {
@@ -42,7 +43,8 @@ public final class ClusterBootstrapCommand extends CliCommand {
             InstallationFolder folder = new InstallationFolder(new CertsFolder(dir));
             session.options().useDefaults(folder.grpcAddresses(), folder.certs().roots(), folder.token());
         }
-        PollingDeadline deadline = PollingDeadline.of(session.clock(), wait, ClusterStatusPrinter.INTERVAL);
+        Duration limit = wait == null ? session.options().timeoutOr(Duration.ofMinutes(2)) : wait;
+        PollingDeadline deadline = PollingDeadline.of(session.clock(), limit, ClusterStatusPrinter.INTERVAL);
         boolean created = bootstrap(deadline);
         session.noticeUnlessJson(
                 created

@@ -52,6 +52,7 @@ public final class ClusterInitCommand extends CliCommand {
         String source = "  . " + ShellQuoting.quoteIfNeeded(folder.operatorSettings());
         List<String> lines = new ArrayList<>(List.of(
                 "",
+                isNew ? "Created a new CA and operator token." : "Added to the existing cluster's files.",
                 "Copy each node's directory, such as " + root.resolve(id) + ", to its machine, and run there as root:",
                 "  /opt/service-registry/bin/install-node " + id));
         if (isNew) {

@@ -135,6 +135,7 @@ class InstallationClusterTest {
         String token = Files.readString(folder.resolve("prod/operator/admin.token"));
         assertThat(run(2, "cluster init ~/prod n1=a")).contains("already has it");
         assertThat(run(2, "cluster init ~/prod --cluster other n2=b")).contains("expected: prod");
+        assertThat(run(2, "cluster init ~/prod/prod n2=b")).contains("second CA");
         run(0, "cluster init ~/prod n2=b");
         assertThat(folder.resolve("prod/operator/admin.token")).hasContent(token);
     }

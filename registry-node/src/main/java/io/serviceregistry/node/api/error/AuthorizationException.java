@@ -75,7 +75,11 @@ public final class AuthorizationException extends RuntimeException {
     /** Returns this error with the reason for a permission that the caller may not expect to need, and with the rule that grants it. */
     public AuthorizationException explained(String why, RequiredPermission need) {
         return new AuthorizationException(
-                reason, getMessage() + ": " + why + "; add the rule " + need.asRule(), caller, missing);
+                reason,
+                getMessage() + ": " + why + "; add the rule " + need.asRule()
+                        + " beside the existing ones, which 'grant set' must repeat",
+                caller,
+                missing);
     }
 
     public Reason reason() {
