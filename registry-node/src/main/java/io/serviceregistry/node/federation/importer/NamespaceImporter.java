@@ -139,7 +139,7 @@ final class NamespaceImporter {
     /**
      * Called after a session has ended because the remote node at the given position denied access. Empties the mirror once that has lasted
      * for the stale limit, which leaves time to correct a mistake. The denial of another cluster, or of one that is behind the mirror, does
-     * not count: that remote has lost its data, so nobody has withdrawn the access.
+     * not count: that remote has lost its data, so its denial is not a revocation.
      */
     void onDenied(RemotePosition by) {
         MirrorCheckpoint known = writer.checkpoint().orElse(null);
