@@ -22,7 +22,7 @@ x-build: &build
   dockerfile: cluster-config/docker/Dockerfile
   args:
     JRE_IMAGE: ${JRE_IMAGE:-eclipse-temurin:25-jre}
-    BUILD_IMAGE: ${BUILD_IMAGE:-maven:3.9-eclipse-temurin-25}
+    BUILD_IMAGE: ${BUILD_IMAGE:-maven:3.10-eclipse-temurin-25}
     PREBUILT: ${PREBUILT:-}
     SOURCE_COMMIT: ${SOURCE_COMMIT:-}
 
@@ -69,8 +69,6 @@ x-environment: &environment
   REGISTRY_MEMBERSHIP_ALLOW_BOOTSTRAP: "true"
   # A node that returns with an empty volume is replaced while a majority of the nodes runs.
   REGISTRY_MEMBERSHIP_AUTO_REPLACE: "true"
-  # Set it to false before an upgrade, so that you can roll back until `registryctl upgrade finalize`.
-  REGISTRY_UPGRADE_AUTO_FINALIZE: "${REGISTRY_UPGRADE_AUTO_FINALIZE:-true}"
   # For the profile mesh. A profile cannot change the settings of the nodes.
   REGISTRY_XDS_ENABLED: "true"
 
@@ -188,13 +186,14 @@ services:
       context: .
       dockerfile: registry-client/examples/node/Dockerfile
       args:
-        NODEJS_IMAGE: ${NODEJS_IMAGE:-node:22-slim}
+        NODEJS_IMAGE: ${NODEJS_IMAGE:-node:26-slim}
     environment: { REGISTRY_URLS: "http://n1:7501,http://n2:7502,http://n3:7503" }
 
   # Runs once at each `up`. The volume is mounted at the only directory of the image that its user owns.
+  # The file names one node, because gRPC fails over only within one host name and port, and these nodes differ in their ports.
   xds-bootstrap:
     <<: *registryctl
-    entrypoint: [registryctl, xds, bootstrap, --client, node, --out, /var/lib/registry/bootstrap.json, --force]
+    entrypoint: [registryctl, xds, bootstrap, --client, node, --address, "n1:7401", --out, /var/lib/registry/bootstrap.json, --force]
     volumes: ["xds:/var/lib/registry"]
 
   # A Node.js program without any code of the registry. It calls xds:///payment, and prints which instances responded.
@@ -205,7 +204,7 @@ services:
       context: .
       dockerfile: registry-client/examples/xds/Dockerfile
       args:
-        NODEJS_IMAGE: ${NODEJS_IMAGE:-node:22-slim}
+        NODEJS_IMAGE: ${NODEJS_IMAGE:-node:26-slim}
     profiles: [mesh]
     restart: unless-stopped
     mem_limit: 256m
@@ -234,7 +233,6 @@ services:
     build: { <<: *build, target: agent }
     profiles: [agent]
     restart: unless-stopped
-    init: true
     mem_limit: 256m
     pids_limit: 1024
     environment: *addresses
@@ -274,6 +272,7 @@ services:
     volumes:
       - ./cluster-config/grafana/provisioning:/etc/grafana/provisioning:ro,z
       - ./cluster-config/grafana/registry.json:/var/lib/grafana/dashboards/registry.json:ro,z
+      - ./cluster-config/grafana/services.json:/var/lib/grafana/dashboards/services.json:ro,z
       - grafana:/var/lib/grafana
 
 volumes:

@@ -21,49 +21,52 @@
   <!-- The node comes before the client: client tests run against a real embedded cluster (test scope only). -->
   <modules>
     <module>registry-proto</module>
-    <module>registry-checks</module>
-    <module>registry-testkit</module>
+    <module>registry-node/checks</module>
+    <module>registry-node/common</module>
+    <module>tests/testkit</module>
     <module>registry-node</module>
     <module>registry-client</module>
     <module>registry-client/examples</module>
-    <module>registry-test</module>
-    <module>registry-spring-boot-starter</module>
+    <module>registry-client/test</module>
+    <module>registry-client/spring-boot-starter</module>
     <module>registry-cli</module>
     <module>registry-bench</module>
-    <module>registry-bom</module>
+    <module>tests/robustness</module>
+    <module>registry-client/bom</module>
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <!-- A fixed timestamp makes builds reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Versions of runtime dependencies. -->
-    <armeria.version>1.40.0</armeria.version>
-    <error-prone-annotations.version>2.50.0</error-prone-annotations.version>
+    <armeria.version>1.44.0</armeria.version>
+    <error-prone-annotations.version>2.54.0</error-prone-annotations.version>
+    <!-- 1.86 needs a class of Netty 4.2.17, so the client would fail with the Netty 4.1 of Spring Boot 3. -->
     <grpc.version>1.85.1</grpc.version>
     <gson.version>2.15.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <logback.version>1.6.8</logback.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <netty.version>4.2.21.Final</netty.version>
-    <jmustache.version>1.16</jmustache.version>
-    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <jmustache.version>1.17</jmustache.version>
+    <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- 10.28.0 loses rows of keyed lists. PagesInABrowser has a test for that. -->
     <preact.version>10.27.2</preact.version>
+    <!-- The version that gRPC uses. Later ones need Protobuf 4, which applications need not have. -->
     <proto-google-common-protos.version>2.64.1</proto-google-common-protos.version>
-    <re2j.version>1.8</re2j.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <ratis.version>3.3.0</ratis.version>
+    <re2j.version>1.9</re2j.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <ratis.version>3.3.1</ratis.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <zookeeper.version>3.9.6</zookeeper.version>
 
     <!-- The starter is compiled and tested with Spring Boot 3, and tested again with 4, each with its Spring Cloud
          release train. -->
@@ -71,35 +74,32 @@
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-cloud-for-boot-3.version>2025.0.3</spring-cloud-for-boot-3.version>
     <oldest-spring-boot-4.version>4.0.10</oldest-spring-boot-4.version>
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
-    <spring-cloud-for-boot-4.version>2026.0.0</spring-cloud-for-boot-4.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
+    <spring-cloud-for-boot-4.version>2026.0.1</spring-cloud-for-boot-4.version>
 
     <!-- Versions of code generators, linters and test libraries. -->
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <envoy-api.version>1.0.49</envoy-api.version>
-    <error-prone.version>2.42.0</error-prone.version>
+    <error-prone.version>2.54.0</error-prone.version>
     <junit.version>5.14.5</junit.version>
     <!-- The last version that uses Jackson 2, as this project does. -->
-    <kubernetes-model.version>7.9.0</kubernetes-model.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <swagger-parser.version>2.1.48</swagger-parser.version>
+    <kubernetes-model.version>7.9.1</kubernetes-model.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <swagger-parser.version>2.1.49</swagger-parser.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
-    <playwright.version>1.62.0</playwright.version>
+    <playwright.version>1.66.1</playwright.version>
     <protoc.version>${protobuf.version}</protoc.version>
-    <!-- The newest generator with a published Linux binary. Its output also runs on later gRPC versions. -->
-    <protoc-gen-grpc-java.version>1.83.0</protoc-gen-grpc-java.version>
 
     <!-- Options of every test JVM. Without useCacheForAllThreads=false, Ratis' Netty caches direct memory for every
          thread. -->
     <test.jvm.heap>-Xmx1g</test.jvm.heap>
     <!-- Huge pages halve the page faults of a test JVM. Only JVMs for Linux know the flag. -->
     <test.jvm.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.pages>
-    <!-- JDK 24 and later warn about Netty's native and Unsafe access unless it is allowed. JDK 17 accepts these flags
-         too. -->
+    <!-- Java warns about Netty's native and Unsafe access unless it is allowed. -->
     <test.jvm.access>--enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</test.jvm.access>
     <!-- Number of cluster test JVMs that run in parallel. They mostly wait for elections, leases and processes, and
          each has its own ports and directories. -->
@@ -226,6 +226,11 @@
       </dependency>
       <dependency>
         <groupId>io.serviceregistry</groupId>
+        <artifactId>registry-common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.serviceregistry</groupId>
         <artifactId>registry-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -286,11 +291,6 @@
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-grpc</artifactId>
         <version>${ratis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.zookeeper</groupId>
-        <artifactId>zookeeper</artifactId>
-        <version>${zookeeper.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>
@@ -405,7 +405,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>
-          <version>3.4.1</version>
+          <version>3.5.0</version>
           <executions>
             <!-- Empties the distribution, so that no jar of an earlier version stays on the class path. -->
             <execution>
@@ -428,7 +428,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
           <executions>
             <execution>
               <id>license-and-notice</id>
@@ -454,17 +454,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
           <executions>
             <!-- Writes the resource that BuildVersion reads. A program enables this by setting the phase. The resource is
                  replaced only if it differs, because a newer file would rebuild the jar. -->
@@ -494,17 +494,17 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protoc.version}</protocVersion>
-            <binaryMavenPlugins>
-              <binaryMavenPlugin>
+            <protoc>${protoc.version}</protoc>
+            <plugins>
+              <plugin kind="binary-maven">
                 <groupId>io.grpc</groupId>
                 <artifactId>protoc-gen-grpc-java</artifactId>
-                <version>${protoc-gen-grpc-java.version}</version>
+                <version>${grpc.version}</version>
                 <options>@generated=omit</options>
-              </binaryMavenPlugin>
-            </binaryMavenPlugins>
+              </plugin>
+            </plugins>
           </configuration>
         </plugin>
         <plugin>
@@ -525,7 +525,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <addMavenDescriptor>false</addMavenDescriptor>
@@ -551,7 +551,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
           <configuration>
             <silent>true</silent>
           </configuration>
@@ -593,7 +593,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- Simulations are single-threaded and allocate heavily; the serial collector saves a third of their
                  time. -->
@@ -623,7 +623,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${test.jvm.args} ${test.jvm.compiler} -Djunit.jupiter.execution.timeout.default=15m</argLine>
             <includes>
@@ -647,12 +647,12 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.0</version>
+          <version>3.9.1</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -678,7 +678,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.8.0</version>
           <executions>
             <execution>
               <id>enforce</id>
@@ -688,10 +688,10 @@
               <configuration>
                 <rules>
                   <requireJavaVersion>
-                    <version>[17,)</version>
+                    <version>[25,)</version>
                   </requireJavaVersion>
                   <requireMavenVersion>
-                    <version>[3.8,)</version>
+                    <version>[3.10,)</version>
                   </requireMavenVersion>
                   <banDuplicatePomDependencyVersions/>
                   <dependencyConvergence/>
@@ -763,7 +763,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -775,7 +775,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.2</version>
+            <version>3.12.0</version>
             <configuration>
               <doclint>none</doclint>
               <!-- Use the class path: a module name would select the module path, where the Ratis jars are invalid. -->
@@ -847,7 +847,7 @@
         </property>
       </activation>
       <modules>
-        <module>registry-spring-boot-starter/boot4</module>
+        <module>registry-client/spring-boot-starter/boot4</module>
       </modules>
       <properties>
         <groups>!long-form &amp; !planted-faults</groups>
@@ -937,7 +937,7 @@
       </activation>
       <modules>
         <module>registry-client/shaded</module>
-        <module>registry-spring-boot-starter/boot4</module>
+        <module>registry-client/spring-boot-starter/boot4</module>
       </modules>
       <properties>
         <!-- Error Prone's default errors, and no warnings. The next property promotes the warnings that indicate a bug. -->
@@ -964,9 +964,9 @@
                 <showWarnings>true</showWarnings>
                 <failOnWarning>true</failOnWarning>
                 <compilerArgs>
-                  <!-- try: resources that are never referenced are used as scopes. The other warnings are noise without
-                       a module path. -->
-                  <arg>-Xlint:all,-processing,-serial,-try,-classfile</arg>
+                  <!-- try: resources that are never referenced are used as scopes. fallthrough: protoc generates it, and
+                       Error Prone checks the other code. The other warnings are noise without a module path. -->
+                  <arg>-Xlint:all,-processing,-serial,-try,-classfile,-fallthrough</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                 </compilerArgs>

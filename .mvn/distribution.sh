@@ -5,15 +5,15 @@
 is_built() {
   local lib=$checkout/$1/target/dist/lib module sources=("$checkout/pom.xml")
   [ -d "$lib" ] || return 1
-  for module in "$1" registry-proto registry-checks registry-client registry-testkit; do
+  for module in "$1" registry-proto registry-node/{checks,common} registry-client tests/testkit; do
     case $1:$module in
       # The module on the left does not contain the one on the right.
-      registry-node:registry-client | */examples:registry-checks) ;;
-      # Only registry-bench contains the test kit.
-      registry-node:registry-testkit | registry-cli:registry-testkit | */examples:registry-testkit) ;;
+      registry-node:registry-client | */examples:registry-node/*) ;;
+      registry-node:tests/testkit | registry-cli:tests/testkit | */examples:tests/testkit) ;;
       *) sources+=("$checkout/$module/pom.xml" "$checkout/$module/src/main") ;;
     esac
   done
+  [ "$1" != tests/robustness ] || sources+=("$checkout/registry-bench/pom.xml" "$checkout/registry-bench/src/main")
   [ -z "$(find "${sources[@]}" -newer "$lib" -print -quit)" ]
 }
 
@@ -48,7 +48,7 @@ build_distribution() {
   shift
   [ -n "$(not_built "$@")" ] || return 0
   command -v mvn >/dev/null || {
-    printf '%s: not built yet, and no mvn: install Maven 3.8 or later\n' "$program" >&2
+    printf '%s: not built yet, and no mvn: install Maven 3.10 or later\n' "$program" >&2
     return 1
   }
   mkdir -p "${log%/*}"

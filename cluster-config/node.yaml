@@ -62,12 +62,6 @@ replicas:
   # (docs/operations/replicas.md#if-replicas-fail). Set it on every voter.
   min-ready: 0  # 0 to 50
 
-# Upgrade.
-upgrade:
-  # The feature level rises as soon as all members run a newer version. If this is false on any member, you can roll
-  # back (docs/operations/upgrade.md) until you run `registryctl upgrade finalize`.
-  auto-finalize: true  # true or false
-
 # Raft and snapshots.
 raft:
   # A node without contact to a leader starts an election after a random time between this value and
@@ -108,17 +102,17 @@ disk:
 
 # Scheduled backups. See Backup and disaster recovery (docs/operations/backup.md).
 backup:
-  # A directory outside `data-dir`, preferably on another disk. Several nodes may share it. If empty, no backups are
-  # scheduled.
+  # A directory outside `data-dir`, preferably on another disk. Several nodes may share it. If empty, the node uses
+  # `backups` beside `data-dir`, and limits it to a tenth of the file system.
   dir: ""
   # The time between two backups.
   interval: 1h  # 1s to 30d
-  # The number of its own backups that this node retains.
-  keep: 24  # 1 to 1000
+  # The number of its own backups that this node retains. With 0, it takes none.
+  keep: 24  # 0 to 1000
 
 # Leases.
 lease:
-  # The interval at which received renewals are written to the log and leases are checked for expiry.
+  # The interval at which a busy node writes renewals to the log, and leases are checked for expiry.
   tick: 50ms  # 5ms to 500ms
   # Cluster-wide: the grace period after a leader change, a stall or the overload of a node. No valid lease expires
   # during this period. After a leader change, it is at most one TTL, and otherwise at most 5s. Below 1s, it does not
@@ -168,9 +162,9 @@ watch:
 
 # Key-value store.
 kv:
-  # Whether this node serves the key-value store. Even if this is false, the node replicates and retains the stored
-  # keys.
-  enabled: false  # true or false
+  # Whether this node serves the key-value store. If this is empty, it does unless `consul.bridge` is set. Even if this
+  # is false, the node replicates and retains the stored keys.
+  enabled: ""  # true or false
   # Cluster-wide: the maximum total size of all keys and values.
   max-size: 32MB  # 1KB to 256MB
   # Cluster-wide: the maximum number of keys.
@@ -360,21 +354,20 @@ eureka:
   # Must be the same on every node.
   peers: ""
 
-# Consul API. These settings configure the Consul API, which consists of `/v1/agent`, `/v1/catalog`, `/v1/health` and
-# `/v1/status`. With `kv.enabled`, it also includes `/v1/kv`, `/v1/txn`, `/v1/session` and `/v1/event`. Connect is not
-# supported. See Consul API (docs/reference/consul-api.md) for the supported endpoints, the limits and the differences
-# from Consul.
+# Consul API. These settings configure the Consul API, which consists of `/v1/agent`, `/v1/catalog`, `/v1/health`,
+# `/v1/status`, `/v1/kv`, `/v1/txn`, `/v1/session` and `/v1/event`. Connect is not supported. See Consul API
+# (docs/reference/consul-api.md) for the supported endpoints, the limits and the differences from Consul.
 consul:
   # Serves the Consul API.
   enabled: false  # true or false
   # The port of the Consul API. 0 means the node's HTTP port. Consul's default is 8500.
   port: 0  # 0 to 65535
-  # The only namespace that Consul clients see.
+  # The namespace of the requests that name none, or that name `default`.
   namespace: default
   # The URL of a Consul agent to synchronize the catalog with, such as `https://:TOKEN@consul-1:8500`. The value must be
   # the same on every node. Unless `kv.enabled` is set, requests for KV, sessions and events are forwarded to Consul
-  # (docs/reference/consul-api.md#without-kvenabled). Read Migration (docs/guides/migrate.md#from-consul) before you set
-  # this key.
+  # (docs/reference/consul-api.md#forwarding-to-consul). Read Migration (docs/guides/migrate.md#from-consul) before you
+  # set this key.
   bridge: ""
   # The datacenter name in responses and in DNS names.
   datacenter: dc1
@@ -393,15 +386,18 @@ dns:
   enabled: false  # true or false
   # The UDP and TCP port.
   port: 8600  # 1 to 65535
-  # The only namespace that DNS clients see.
+  # The namespace of the names that have no label `ns`.
   namespace: default
   # Up to 8 domains. Names have the form `SERVICE.service.DOMAIN`. See Names (docs/guides/dns.md#names).
   domain: consul
   # How long resolvers may cache a response, including NXDOMAIN; in whole seconds.
   ttl: 0s  # 0s to 1h
   # The maximum size of a UDP response, if the client supports it. A response of the default size is never fragmented.
-  # See how many records fit (docs/guides/dns.md#records).
+  # See how many records fit (docs/guides/dns.md#large-services).
   max-udp-bytes: 1232  # 512 to 16384
+  # Sets the truncation flag if a UDP response holds only some instances of a service, so that resolvers fetch all of
+  # them over TCP. A resolver that cannot use TCP then fails. See Large services (docs/guides/dns.md#large-services).
+  enable-truncate: false  # true or false
   # Omits instances that have a health check with the status warning.
   only-passing: false  # true or false
   # The multiplier for SRV weights. If you use HAProxy, set 256, because HAProxy divides SRV weights by 256. If a weight
@@ -414,7 +410,7 @@ dns:
   # domains. An empty value means this default.
   recursion-clients: "127.0.0.0/8, ::1"
 
-# xDS. The xDS API (docs/reference/xds.md) serves proxyless gRPC clients and Envoy on the gRPC port.
+# xDS. The xDS API (docs/guides/xds.md) serves proxyless gRPC clients and Envoy on the gRPC port.
 xds:
   # Serves the xDS API.
   enabled: false  # true or false
@@ -445,3 +441,5 @@ log:
   format: text  # text or json
   # The lowest level that is logged.
   level: info  # trace, debug, info, warn or error
+  # The duration from which a request is logged as slow (docs/operations/incidents.md#find-slow-requests).
+  slow-request-threshold: 1s  # 0ms to 1h

@@ -13,7 +13,7 @@
   <artifactId>registry-bench</artifactId>
 
   <name>Service registry: bench</name>
-  <description>Load tests, comparisons with other systems, and fault injection with history checkers.</description>
+  <description>Load tests, and comparisons with other systems.</description>
 
   <properties>
     <java.module.name>io.serviceregistry.bench</java.module.name>
@@ -30,7 +30,7 @@
     </dependency>
     <dependency>
       <groupId>io.serviceregistry</groupId>
-      <artifactId>registry-checks</artifactId>
+      <artifactId>registry-common</artifactId>
     </dependency>
     <dependency>
       <groupId>io.serviceregistry</groupId>
@@ -75,17 +75,6 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
-    </dependency>
-    <!-- The official ZooKeeper client (1.6 MB), for comparisons. It uses plain NIO, so Netty is excluded. -->
-    <dependency>
-      <groupId>org.apache.zookeeper</groupId>
-      <artifactId>zookeeper</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
@@ -226,11 +215,6 @@
         <dependency>
           <groupId>org.assertj</groupId>
           <artifactId>assertj-core</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>com.tngtech.archunit</groupId>
-          <artifactId>archunit-junit5</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -25,6 +25,10 @@
       <groupId>io.serviceregistry</groupId>
       <artifactId>registry-client</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.serviceregistry</groupId>
+      <artifactId>registry-common</artifactId>
+    </dependency>
     <!-- For the agent's health checks, HTTP API, Docker client and configuration files. The node uses the same
          three. -->
     <dependency>
@@ -46,6 +50,10 @@
     <dependency>
       <groupId>com.samskivert</groupId>
       <artifactId>jmustache</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.re2j</groupId>
+      <artifactId>re2j</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

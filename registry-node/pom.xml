@@ -30,6 +30,10 @@
       <artifactId>registry-checks</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.serviceregistry</groupId>
+      <artifactId>registry-common</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-api</artifactId>
     </dependency>

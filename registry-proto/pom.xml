@@ -60,7 +60,7 @@
               <goal>run</goal>
             </goals>
             <configuration>
-              <target>
+              <target unless="protobuf.skip">
                 <dependset>
                   <sources>
                     <fileset dir="${project.basedir}/src/main/proto"/>
@@ -118,7 +118,7 @@
             </goals>
             <configuration>
               <javaEnabled>false</javaEnabled>
-              <binaryMavenPlugins combine.self="override"/>
+              <plugins combine.self="override"/>
               <failOnMissingTargets>false</failOnMissingTargets>
               <incrementalCompilation>false</incrementalCompilation>
               <outputDescriptorFile>${project.build.directory}/descriptor/schema.binpb</outputDescriptorFile>

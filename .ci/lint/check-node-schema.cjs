@@ -4,7 +4,8 @@ const fs = require('node:fs');
 const Ajv = require('ajv');
 const yaml = require('js-yaml');
 
-const validate = new Ajv().compile(require('../../cluster-config/node.schema.json'));
+// Editors show patternErrorMessage, which is no keyword of JSON Schema.
+const validate = new Ajv({strictTypes: false, keywords: ['patternErrorMessage']}).compile(require('../../cluster-config/node.schema.json'));
 const accept = (name, config) => assert(validate(config), `${name}: ${JSON.stringify(validate.errors)}`);
 
 const samples = fs.readdirSync('cluster-config', {recursive: true})

@@ -56,19 +56,27 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          # The last version is the default.
-          java-version: |
-            25
-            17
+          java-version: 25
           cache: maven
+      - uses: actions/setup-python@v6
+        with:
+          python-version: '3.15'
+      - uses: actions/setup-go@v6
+        with:
+          go-version: '1.27'
+          cache: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      - name: Install Maven
+        run: |
+          curl -fsS https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/3.10.3/apache-maven-3.10.3-bin.tar.gz | tar -xz -C "$RUNNER_TEMP"
+          echo "$RUNNER_TEMP/apache-maven-3.10.3/bin" >>"$GITHUB_PATH"
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
       - name: Prepare the runner
         run: |
-          sudo mkdir -p /usr/lib/jvm
-          sudo ln -sfn "$JAVA_HOME_17_X64" /usr/lib/jvm/java-17-openjdk-ci
-          sudo ln -sfn "$JAVA_HOME_25_X64" /usr/lib/jvm/java-25-openjdk-ci
           # .ci/run runs as root, with this checkout and the cached Maven repository.
           sudo git config --system --add safe.directory "$GITHUB_WORKSPACE"
           mkdir -p ~/.m2/repository
@@ -106,7 +114,6 @@ jobs:
       fail-fast: false
       matrix:
         os: [macos-15, ubuntu-24.04]
-        java: [17, 25]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
@@ -117,7 +124,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
       - name: Start a cluster, build the tar.gz and run the tests
         working-directory: service registry
@@ -130,7 +137,7 @@ jobs:
         if: failure() || cancelled()
         uses: actions/upload-artifact@v6
         with:
-          name: test-reports-${{ matrix.os }}-${{ matrix.java }}-${{ github.run_attempt }}
+          name: test-reports-${{ matrix.os }}-${{ github.run_attempt }}
           path: '**/target/*-reports/'
           retention-days: 14
 
@@ -147,13 +154,13 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - name: Check that the clone has LF line endings
         run: if git ls-files --eol | grep '^i/lf  *w/crlf'; then exit 1; fi
       - name: Test the client, the starter and the embedded registry
         run: >-
-          mvn -B -ntp verify -pl registry-test,registry-spring-boot-starter -am
+          mvn -B -ntp verify -pl registry-client/test,registry-client/spring-boot-starter -am
           '-Dtest=StagedFileTest,EmbeddedRegistry*Test,ViewCache*Test,io/serviceregistry/test/**/*Test,io/serviceregistry/spring/**/*Test'
           -Dsurefire.failIfNoSpecifiedTests=false -DskipITs
       - name: Upload test reports

@@ -47,7 +47,13 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
+      - uses: actions/setup-python@v6
+        with:
+          python-version: '3.15'
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - run: cluster-config/packages/build --all
       - name: Push the image
         env:
@@ -69,7 +75,7 @@ jobs:
       contents: write
       packages: write
     env:
-      MODULES: registry-bom,registry-client,registry-client/shaded,registry-test,registry-spring-boot-starter
+      MODULES: registry-client/bom,registry-client,registry-client/shaded,registry-client/test,registry-client/spring-boot-starter
     steps:
       - uses: actions/checkout@v6
         with:
@@ -78,7 +84,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - name: Build the artifacts
         run: |
           mvn -B -ntp -Dquick -Prelease -pl "$MODULES" -am package

@@ -22,6 +22,7 @@ services:
     # Default: host and port of the first endpoint, here 10.0.0.7:8080. Ids must be unique: if two agents use the same id,
     # the later one wins, and the other waits until the id is free.
     id: web-1
+    # Default: REGISTRY_NAMESPACE, then "default". The API and Docker labels have the same default.
     namespace: default
     # The addresses for callers, as URI or NAME=URI. The first is the primary one. `endpoint` is short for a list of one.
     endpoints:
@@ -30,6 +31,8 @@ services:
       - rpc=grpc://10.0.0.7:9090
     zone: eu-1a
     tags: [blue]
+    # Tags that only one instance of the service has at a time, while it is UP.
+    exclusive-tags: [scheduler]
     metadata: { version: 1.10 }
     # These three values are the defaults. The lease expires `ttl` after the agent dies. `remove-after` may be `never`.
     weight: 100
@@ -83,16 +86,21 @@ services:
       # Only files can define commands. At most 128 run at a time. If the agent lacks the resources to start a command, it
       # logs this, and the check keeps its status.
       - name: disk
-        command: [test, -w, /var/tmp]
+        command: test -w /var/tmp || exit 2
 
       # Mirrors the health of another instance or, without `id`, of the healthiest instance of a service. The namespace
       # defaults to this instance's. While the registry is unreachable, the last known status is used.
       - alias: { namespace: default, service: cache, id: "10.0.0.7:6379" }
 
       # The service reports its own status through the agent's API. The check is critical if no report arrives within the TTL.
-      # The only other keys of this kind are name and initial.
+      # The only other keys of this kind are name, initial and those for tags.
       - name: queue
         ttl: 30s
+
+      # A check with `tags` or `exclusive-tags` does not affect the status. The instance has, or claims, them while it passes.
+      - name: warm
+        http: /cache/ready
+        tag: warm
 
 # The agent's API (--api-port) serves JSON on 127.0.0.1. Every route accepts ?namespace=. Callers act with the agent's
 # registry permissions, so an agent with credentials needs --api-token-file, whose secret callers send as `Authorization: Bearer`.
@@ -100,6 +108,7 @@ services:
 #
 #   GET    /v1/services/SERVICE                    healthy instances, `revision`, `age_millis`, `connected`
 #   GET    /v1/services/SERVICE?after=REVISION     long poll: responds when the revision differs, or after &wait=30s (at most 5m)
+#   GET    /v1/services/SERVICE?passing            only the instances that are UP: no warnings, and none that have expired
 #   GET    /v1/services/SERVICE?cluster=NAME       the instances in a remote cluster; adds `cluster` and `stale`
 #   GET    /v1/services/SERVICE?failover=true      the same, from the first cluster with a healthy instance, or with N for failover=N
 #   GET    /v1/instances                           this agent's instances, with their source and status
@@ -119,7 +128,7 @@ services:
 #   registry.network=NAME                          selects the address if the container has several
 #   registry.endpoint=URI                          the endpoint to register instead, such as a published port; required on the host network
 #   registry.id                                    default: the container's short id
-#   registry.namespace, .zone, .weight, .ttl, .remove-after, .tags=A,B, .metadata.KEY
+#   registry.namespace, .zone, .weight, .ttl, .remove-after, .tags=A,B, .exclusive-tags=A,B, .metadata.KEY
 #   registry.check.http=/health, registry.check.interval=5s, ...    one check; default: tcp, and none for UDP
 #   registry.check.port=8126                       checks a TCP port of the container other than the endpoint's
 #

@@ -2,17 +2,17 @@
 # .
 #
 #   node       a node, and registryctl (the default)
-#   agent      registryctl agent, for the files in /etc/registry/agent; run it with --init to reap orphaned processes
+#   agent      registryctl agent, for the files in /etc/registry/agent
 #   example    the example services
 #
 # By default the jars are built from source with Maven, so a clean clone is enough. With the build argument PREBUILT=1,
 # the jars from `mvn -Dquick package` in the checkout are used; BUILD_IMAGE may then be the runtime image, and nothing
 # is downloaded. Both modes share one build stage, because Docker's legacy builder runs even unused stages.
 
-# Debian or Ubuntu with a JRE of release 17 or later on the PATH; the scripts need bash, and openssl where TLS is required.
+# Debian or Ubuntu with a JRE of release 25 or later on the PATH; the scripts need bash, and openssl where TLS is required.
 ARG JRE_IMAGE=eclipse-temurin:25-jre
-# Any JDK of release 17 or later with Maven. The class files always target Java 17.
-ARG BUILD_IMAGE=maven:3.9-eclipse-temurin-25
+# Any JDK of release 25 or later with Maven 3.10 or later.
+ARG BUILD_IMAGE=maven:3.10-eclipse-temurin-25
 
 FROM ${BUILD_IMAGE} AS build
 ARG PREBUILT=

@@ -24,8 +24,8 @@ services:
       REGISTRY_FEDERATION_STALE_AFTER: *stale-after
     volumes: ["./cluster-config/docker/west.yaml:/etc/registry/node.yaml:ro,z"]
 
-  # Runs once at each `up`, and links the clusters in both directions. It is restarted if it fails, because a new cluster
-  # accepts links only after it has raised its feature level.
+  # Runs once at each `up`, and links the clusters in both directions. It is restarted if it fails, for example during
+  # a leader election.
   link:
     image: service-registry:${IMAGE_TAG:-local}
     profiles: [federation]

@@ -24,7 +24,6 @@ x-environment: &environment
   REGISTRY_INSECURE: "true"
   REGISTRY_MEMBERSHIP_ALLOW_BOOTSTRAP: "true"
   REGISTRY_MEMBERSHIP_AUTO_REPLACE: "true"
-  REGISTRY_UPGRADE_AUTO_FINALIZE: "${REGISTRY_UPGRADE_AUTO_FINALIZE:-true}"
   REGISTRY_XDS_ENABLED: "true"
 
 x-healthcheck: &healthcheck
@@ -42,7 +41,7 @@ services:
       target: node
       args:
         JRE_IMAGE: ${SERVICE_REGISTRY_JRE_IMAGE:-${JRE_IMAGE:-eclipse-temurin:25-jre}}
-        BUILD_IMAGE: ${SERVICE_REGISTRY_BUILD_IMAGE:-${BUILD_IMAGE:-maven:3.9-eclipse-temurin-25}}
+        BUILD_IMAGE: ${SERVICE_REGISTRY_BUILD_IMAGE:-${BUILD_IMAGE:-maven:3.10-eclipse-temurin-25}}
         PREBUILT: ${SERVICE_REGISTRY_PREBUILT-${PREBUILT:-}}
         SOURCE_COMMIT: ${SOURCE_COMMIT:-}
     environment: { <<: *environment, REGISTRY_NODE_ID: n1 }

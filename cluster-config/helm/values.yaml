@@ -79,13 +79,13 @@ storage:
 
 # Scheduled backups, which each node writes and prunes itself.
 backup:
-  enabled: false
   interval: 1h
-  # The number of backups that each node retains.
+  # The number of backups that each node retains. With 0, it takes none.
   keep: 24
-  # An existing ReadWriteMany claim that all nodes share. Default: a second volume for each node, of this size and class.
+  # An existing ReadWriteMany claim that all nodes share.
   existingClaim: ""
-  size: 10Gi
+  # Without such a claim, the size and class of a second volume for each node. Default: up to a tenth of the node's own volume.
+  size: ""
   storageClass: ""
 
 # The Java heap may grow to half of the memory. Set no CPU limit, because a throttled leader loses its leadership.

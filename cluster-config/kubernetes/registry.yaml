@@ -45,6 +45,9 @@ data:
           raft: "registry-2.registry-nodes.service-registry.svc:7601"
     # With membership.auto-replace, a pod that returns with an empty volume is replaced while a majority runs.
     # node.data-dir is a subdirectory of the volume, because root owns the mount point.
+    backup:
+      interval: 1h
+      keep: 24
     log:
       format: json
     membership:

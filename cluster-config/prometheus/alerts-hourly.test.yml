@@ -1,4 +1,4 @@
-# Unit tests of the alerts that take a day to fire. They are separate from alerts.test.yml, whose interval would make them slow.
+# Unit tests of the alerts that take days to fire. They are separate from alerts.test.yml, whose interval would make them slow.
 rule_files:
   - alerts.yml
 
@@ -9,24 +9,24 @@ tests:
     interval: 1h
     input_series:
       - series: 'registry_feature_level{job="held", instance="n1"}'
-        values: '10+0x25 11+0x2'
+        values: '10+0x49 11+0x2'
       - series: 'registry_feature_level_supported{job="held", instance="n1"}'
-        values: '11+0x28'
+        values: '11+0x52'
       - series: 'registry_feature_level{job="mixed", instance="n1"}'
-        values: '10+0x28'
+        values: '10+0x52'
       - series: 'registry_feature_level_supported{job="mixed", instance="n1"}'
-        values: '11+0x28'
+        values: '11+0x52'
       - series: 'registry_feature_level_supported{job="mixed", instance="n2"}'
-        values: '10+0x28'
+        values: '10+0x52'
     promql_expr_test:
       - expr: count by (job, alertstate) (ALERTS{alertname="RegistryUpgradeNotFinalized"})
-        eval_time: 23h
+        eval_time: 47h
         exp_samples:
           - { labels: '{job="held", alertstate="pending"}', value: 1 }
       - expr: count by (job, alertstate) (ALERTS{alertname="RegistryUpgradeNotFinalized"})
-        eval_time: 25h
+        eval_time: 49h
         exp_samples:
           - { labels: '{job="held", alertstate="firing"}', value: 1 }
       - expr: count by (job, alertstate) (ALERTS{alertname="RegistryUpgradeNotFinalized"})
-        eval_time: 27h
+        eval_time: 51h
         exp_samples: []

@@ -277,12 +277,8 @@ tests:
   - name: one of three nodes is down for a long time
     interval: 15s
     input_series:
-      - series: 'up{job="registry", instance="n1"}'
-        values: '1+0x160'
-      - series: 'up{job="registry", instance="n2"}'
-        values: '1+0x160'
-      - series: 'up{job="registry", instance="n3"}'
-        values: '1+0x160'
+      - series: 'registry_raft_voters{job="registry", instance="n1"}'
+        values: '3+0x160'
       - series: 'registry_node_ready{job="registry", instance="n1"}'
         values: '1+0x160'
       - series: 'registry_node_ready{job="registry", instance="n2"}'
@@ -366,16 +362,8 @@ tests:
   - name: five nodes tolerate one that is down
     interval: 15s
     input_series:
-      - series: 'up{job="registry", instance="n1"}'
-        values: '1+0x160'
-      - series: 'up{job="registry", instance="n2"}'
-        values: '1+0x160'
-      - series: 'up{job="registry", instance="n3"}'
-        values: '1+0x160'
-      - series: 'up{job="registry", instance="n4"}'
-        values: '1+0x160'
-      - series: 'up{job="registry", instance="n5"}'
-        values: '1+0x160'
+      - series: 'registry_raft_voters{job="registry", instance="n1"}'
+        values: '5+0x160'
       - series: 'registry_node_ready{job="registry", instance="n1"}'
         values: '1+0x160'
       - series: 'registry_node_ready{job="registry", instance="n2"}'
@@ -394,16 +382,8 @@ tests:
   - name: two of five nodes are down
     interval: 15s
     input_series:
-      - series: 'up{job="registry", instance="n1"}'
-        values: '1+0x160'
-      - series: 'up{job="registry", instance="n2"}'
-        values: '1+0x160'
-      - series: 'up{job="registry", instance="n3"}'
-        values: '1+0x160'
-      - series: 'up{job="registry", instance="n4"}'
-        values: '1+0x160'
-      - series: 'up{job="registry", instance="n5"}'
-        values: '1+0x160'
+      - series: 'registry_raft_voters{job="registry", instance="n1"}'
+        values: '5+0x160'
       - series: 'registry_node_ready{job="registry", instance="n1"}'
         values: '1+0x160'
       - series: 'registry_node_ready{job="registry", instance="n2"}'
@@ -1155,6 +1135,157 @@ tests:
               summary: shop/cart has no healthy instance
               description: "To see why, run: registryctl history cart --ns shop"
 
+  - name: a failed last instance pages once, at once if any node has had a consumer, and otherwise after two minutes
+    interval: 15s
+    input_series:
+      - series: 'registry_node_ready{job="registry", instance="n1"}'
+        values: '1+0x40'
+      - series: 'registry_node_ready{job="registry", instance="n2"}'
+        values: '0+0x40'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="healthy", service_namespace="shop", service_name="cart"}'
+        values: '1+0x3 0+0x36'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="unhealthy", service_namespace="shop", service_name="cart"}'
+        values: '_x4 1+0x3 stale'
+      - series: 'registry_service_unavailable{job="registry", instance="n1", cause="unhealthy", service_namespace="shop", service_name="cart"}'
+        values: '_x4 1+0x3 stale'
+      - series: 'registry_service_unavailable{job="registry", instance="n1", cause="removed", service_namespace="shop", service_name="cart"}'
+        values: '_x8 1+0x32'
+      - series: 'registry_service_in_use{job="registry", instance="n2", service_namespace="shop", service_name="cart"}'
+        values: '1+0x5 stale'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="healthy", service_namespace="shop", service_name="mail"}'
+        values: '1+0x3 0+0x7 1+0x28'
+      - series: 'registry_service_unavailable{job="registry", instance="n1", cause="crashed", service_namespace="shop", service_name="mail"}'
+        values: '_x4 1+0x7 stale'
+      - series: 'registry_service_in_use{job="registry", instance="n1", service_namespace="shop", service_name="mail"}'
+        values: '1+0x40'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="healthy", service_namespace="shop", service_name="unused"}'
+        values: '1+0x3 0+0x36'
+      - series: 'registry_service_unavailable{job="registry", instance="n1", cause="crashed", service_namespace="shop", service_name="unused"}'
+        values: '_x4 1+0x36'
+      - series: 'registry_service_instances{job="registry", instance="n2", health="healthy", service_namespace="shop", service_name="stale"}'
+        values: '0+0x40'
+      - series: 'registry_service_instances{job="registry", instance="n2", health="unhealthy", service_namespace="shop", service_name="stale"}'
+        values: '1+0x40'
+      - series: 'registry_service_in_use{job="registry", instance="n2", service_namespace="shop", service_name="stale"}'
+        values: '1+0x40'
+    promql_expr_test:
+      - expr: count by (service_name, alertstate) (ALERTS{alertname="RegistryLastInstanceGone"})
+        eval_time: 45s
+        exp_samples: []
+      - expr: count by (service_name, alertstate) (ALERTS{alertname="RegistryLastInstanceGone"})
+        eval_time: 1m
+        exp_samples:
+          - { labels: '{service_name="cart", alertstate="firing"}', value: 1 }
+          - { labels: '{service_name="mail", alertstate="firing"}', value: 1 }
+      - expr: count by (service_name, alertstate) (ALERTS{alertname="RegistryServiceUnavailable"})
+        eval_time: 1m
+        exp_samples:
+          - { labels: '{service_name="unused", alertstate="pending"}', value: 1 }
+      - expr: count by (service_name, alertstate) (ALERTS{alertname="RegistryServiceUnavailable"})
+        eval_time: 4m
+        exp_samples:
+          - { labels: '{service_name="unused", alertstate="firing"}', value: 1 }
+    alert_rule_test:
+      - alertname: RegistryLastInstanceGone
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: registry, service_namespace: shop, service_name: cart }
+            exp_annotations:
+              summary: The last instance of shop/cart has failed, and the service has consumers
+              description: "To see why, run: registryctl history cart --ns shop"
+
+  - name: an orderly stop of the last instance pages only if consumers stay, while a restart and maintenance do not
+    interval: 15s
+    input_series:
+      - series: 'registry_node_ready{job="registry", instance="n1"}'
+        values: '1+0x40'
+      - series: 'registry_node_ready{job="registry", instance="n2"}'
+        values: '0+0x40'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="healthy", service_namespace="shop", service_name="needed"}'
+        values: '1+0x3 0+0x36'
+      - series: 'registry_service_in_use{job="registry", instance="n1", service_namespace="shop", service_name="needed"}'
+        values: '1+0x40'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="healthy", service_namespace="shop", service_name="retired"}'
+        values: '1+0x3 0+0x36'
+      - series: 'registry_service_in_use{job="registry", instance="n1", service_namespace="shop", service_name="retired"}'
+        values: '1+0x7 stale'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="healthy", service_namespace="shop", service_name="restarted"}'
+        values: '1+0x3 0+0x3 1+0x32'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="starting", service_namespace="shop", service_name="restarted"}'
+        values: '_x6 1 1 stale'
+      - series: 'registry_service_unavailable{job="registry", instance="n1", cause="unhealthy", service_namespace="shop", service_name="restarted"}'
+        values: '_x6 1 1 stale'
+      - series: 'registry_service_in_use{job="registry", instance="n1", service_namespace="shop", service_name="restarted"}'
+        values: '1+0x40'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="healthy", service_namespace="shop", service_name="drained"}'
+        values: '0+0x40'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="draining", service_namespace="shop", service_name="drained"}'
+        values: '1+0x40'
+      - series: 'registry_service_unavailable{job="registry", instance="n1", cause="maintenance", service_namespace="shop", service_name="drained"}'
+        values: '1+0x40'
+      - series: 'registry_service_in_use{job="registry", instance="n1", service_namespace="shop", service_name="drained"}'
+        values: '1+0x40'
+    promql_expr_test:
+      - expr: count by (service_name, alertstate) (ALERTS{alertname="RegistryLastInstanceGone"})
+        eval_time: 90s
+        exp_samples: []
+      - expr: count by (service_name, alertstate) (ALERTS{alertname="RegistryServiceUnavailable"})
+        eval_time: 90s
+        exp_samples:
+          - { labels: '{service_name="needed", alertstate="pending"}', value: 1 }
+          - { labels: '{service_name="retired", alertstate="pending"}', value: 1 }
+          - { labels: '{service_name="restarted", alertstate="pending"}', value: 1 }
+      - expr: count by (service_name, alertstate) (ALERTS{alertname="RegistryServiceUnavailable"})
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{service_name="needed", alertstate="firing"}', value: 1 }
+
+  - name: failures leave fewer than half, while exactly half, a deployment, scaling down and a stale node raise no alert
+    interval: 15s
+    input_series:
+      - series: 'registry_node_ready{job="registry", instance="n1"}'
+        values: '1+0x40'
+      - series: 'registry_node_ready{job="registry", instance="n2"}'
+        values: '0+0x40'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="healthy", service_namespace="shop", service_name="cart"}'
+        values: '10+0x3 4+0x15 10+0x20'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="unhealthy", service_namespace="shop", service_name="cart"}'
+        values: '_x4 2+0x15 stale'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="lost", service_namespace="shop", service_name="cart"}'
+        values: '_x4 4+0x15 stale'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="healthy", service_namespace="shop", service_name="half"}'
+        values: '2+0x40'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="lost", service_namespace="shop", service_name="half"}'
+        values: '2+0x40'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="healthy", service_namespace="shop", service_name="deployed"}'
+        values: '1+0x40'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="starting", service_namespace="shop", service_name="deployed"}'
+        values: '4+0x40'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="draining", service_namespace="shop", service_name="deployed"}'
+        values: '4+0x40'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="healthy", service_namespace="shop", service_name="scaled"}'
+        values: '10+0x3 1+0x36'
+      - series: 'registry_service_instances{job="registry", instance="n2", health="healthy", service_namespace="shop", service_name="stale"}'
+        values: '1+0x40'
+      - series: 'registry_service_instances{job="registry", instance="n2", health="lost", service_namespace="shop", service_name="stale"}'
+        values: '9+0x40'
+    promql_expr_test:
+      - expr: count by (service_name, alertstate) (ALERTS{alertname="RegistryFewerThanHalfLeft"})
+        eval_time: 90s
+        exp_samples:
+          - { labels: '{service_name="cart", alertstate="pending"}', value: 1 }
+      - expr: count by (service_name, alertstate) (ALERTS{alertname="RegistryFewerThanHalfLeft"})
+        eval_time: 6m
+        exp_samples: []
+    alert_rule_test:
+      - alertname: RegistryFewerThanHalfLeft
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: registry, service_namespace: shop, service_name: cart }
+            exp_annotations:
+              summary: Only 40% of the instances of shop/cart are left
+              description: "To see why, run: registryctl history cart --ns shop"
+
   - name: a service is unavailable, and Prometheus gets the permission to see its name later
     interval: 15s
     input_series:
@@ -1234,7 +1365,7 @@ tests:
         eval_time: 13m
         exp_samples: []
 
-  - name: a ready replica does not replace a missing voter, and a node of 1.1.0 counts as a voter
+  - name: a ready replica does not replace a missing voter
     interval: 15s
     input_series:
       - series: 'registry_raft_voters{job="registry", instance="n1"}'
@@ -1247,6 +1378,8 @@ tests:
         values: '0+0x80'
       - series: 'registry_node_ready{job="registry", instance="n2"}'
         values: '1+0x80'
+      - series: 'registry_node_is_replica{job="registry", instance="n2"}'
+        values: '0+0x80'
       - series: 'registry_node_ready{job="registry", instance="n3"}'
         values: '0+0x68 1+0x11'
       - series: 'registry_node_ready{job="registry", instance="r1"}'

@@ -1,6 +1,5 @@
 # Alerts for registry nodes. Scrape each cluster as a separate job named "registry" or "registry-...".
 # docs/reference/metrics.md describes the metrics. Severity "critical" needs attention now, and "warning" within the day.
-# Rules about voters drop the read replicas with "unless", because nodes before 1.2.0 lack registry_node_is_replica.
 groups:
   - name: registry
     rules:
@@ -46,10 +45,10 @@ groups:
           description: Find it with "registryctl status". See "A member acknowledges no entries" in docs/operations/runbooks.md.
 
       - alert: RegistryNoSpareNode
-        # Release 1.0.0 does not export its voters, so fall back to the number of targets. A single node is exempt.
+        # A single node is exempt.
         expr: >-
           sum by (job) (registry_node_ready unless on (job, instance) registry_node_is_replica == 1)
-          <= floor(((max by (job) (registry_raft_voters) or count by (job) (up{job=~"registry.*"})) > 1) / 2) + 1
+          <= floor((max by (job) (registry_raft_voters) > 1) / 2) + 1
           or max by (job) (registry_raft_voters) - max by (job) (registry_raft_stalled_members)
           <= floor((max by (job) (registry_raft_voters) > 1) / 2) + 1
         for: 15m
@@ -199,15 +198,45 @@ groups:
           summary: The latest snapshot of {{ $labels.instance }} is {{ $value | humanizeDuration }} old
           description: A snapshot is expected at least every ten minutes. Without one the log grows and restarts take longer.
 
-      - alert: RegistryServiceUnavailable
-        # Drops the cause, so that the alert continues when the last instance is removed. A node that is not ready may be stale.
+      - alert: RegistryLastInstanceGone
+        # Has no delay, because a deployment leaves no failed instance. A node that is not ready may be stale.
         expr: >-
           max by (job, service_namespace, service_name) (
-            registry_service_unavailable{cause!="maintenance"} and on (job, instance) registry_node_ready == 1)
+            registry_service_instances{health="healthy"} == 0
+            and ignoring (health, cause) (
+              registry_service_instances{health="unhealthy"} or registry_service_unavailable{cause=~"crashed|removed"})
+            and on (job, instance) registry_node_ready == 1)
+          and on (job, service_namespace, service_name) max_over_time(registry_service_in_use[1h])
+        labels: { severity: critical }
+        annotations:
+          summary: "The last instance of {{ $labels.service_namespace }}/{{ $labels.service_name }} has failed, and the service has consumers"
+          description: "To see why, run: registryctl history {{ $labels.service_name }} --ns {{ $labels.service_namespace }}"
+
+      - alert: RegistryServiceUnavailable
+        # Covers what may be a restart. Drops the cause, so that the alert continues when the last instance is removed.
+        expr: >-
+          max by (job, service_namespace, service_name) (
+            (registry_service_unavailable or registry_service_instances{health="healthy"} == 0 and ignoring (health) registry_service_in_use)
+            and on (job, instance) registry_node_ready == 1
+            unless ignoring (health, cause) registry_service_unavailable{cause="maintenance"})
+          unless on (job, service_namespace, service_name) ALERTS{alertname="RegistryLastInstanceGone"}
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.service_namespace }}/{{ $labels.service_name }} has no healthy instance"
+          description: "To see why, run: registryctl history {{ $labels.service_name }} --ns {{ $labels.service_namespace }}"
+
+      - alert: RegistryFewerThanHalfLeft
+        # Instances that start, drain or deregister do not count, so neither deployments nor scaling raise it.
+        expr: >-
+          min by (job, service_namespace, service_name) (
+            (registry_service_instances{health="healthy"} > 0)
+            / ignoring (health) sum without (health) (registry_service_instances{health=~"healthy|unhealthy|lost"})
+            and on (job, instance) registry_node_ready == 1) < 0.5
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Only {{ $value | humanizePercentage }} of the instances of {{ $labels.service_namespace }}/{{ $labels.service_name }} are left"
           description: "To see why, run: registryctl history {{ $labels.service_name }} --ns {{ $labels.service_namespace }}"
 
       - alert: RegistryUnnamedServicesUnavailable
@@ -220,7 +249,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $value }} services that the metrics do not name have no healthy instance"
-          description: Prometheus lacks the discover permission on them, or more than 100 services are unavailable.
+          description: Prometheus lacks the discover permission on them, or more than 2,000 services are unavailable.
 
       - alert: RegistryShareExceeded
         expr: >-
@@ -249,7 +278,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} services are in self-preservation after more than half of their leases expired at once"
-          description: Lookups still return their instances. See "Many leases expire at once" in docs/operations/runbooks.md.
+          description: Their expired instances get calls only if none is live. See "Many leases expire at once" in docs/operations/runbooks.md.
 
       - alert: RegistrySelfPreservationEnding
         expr: min by (job) (registry_self_preservation_remaining_seconds < 180)
@@ -258,12 +287,10 @@ groups:
           summary: Self-preservation of a service ends in less than three minutes
           description: Extend it if the instances are still running. See "Many leases expire at once" in docs/operations/runbooks.md.
 
-      # Release 1.0.0 has only the second series, which omits Eureka instances.
       - alert: RegistryManyLapses
         expr: >-
-          max by (job) (increase(registry_lease_expiries_total[5m]) or increase(registry_changes_total{reason="lapsed"}[5m])) > 5
-          and max by (job) (increase(registry_lease_expiries_total[5m]) or increase(registry_changes_total{reason="lapsed"}[5m]))
-          > 0.05 * max by (job) (registry_leases)
+          max by (job) (increase(registry_lease_expiries_total[5m])) > 5
+          and max by (job) (increase(registry_lease_expiries_total[5m])) > 0.05 * max by (job) (registry_leases)
         labels: { severity: warning }
         annotations:
           summary: "{{ $value | humanize }} leases expired in five minutes"
@@ -418,10 +445,10 @@ groups:
           description: Complete the rolling upgrade.
 
       - alert: RegistryUpgradeNotFinalized
-        # The delay leaves a day to try a new version while a rollback is still possible.
+        # An upgrade finalizes by itself after a day, unless nodes restart, a replica is older, or the backup fails.
         expr: min by (job) (registry_feature_level_supported) > max by (job) (registry_feature_level)
-        for: 1d
+        for: 2d
         labels: { severity: warning }
         annotations:
-          summary: The nodes have supported feature level {{ $value }} for a day, but the cluster does not use it
-          description: Its features are disabled. If you need no rollback, run "registryctl upgrade finalize".
+          summary: The nodes have supported feature level {{ $value }} for two days, but the cluster does not use it
+          description: Its features are disabled. Run "registryctl upgrade finalize", which names any obstacle.

@@ -20,7 +20,7 @@ scrape_configs:
   # Registered instances that have an endpoint named "metrics".
   - job_name: registered
     http_sd_configs:
-      - url: https://n1:7501/prometheus/sd?endpoint=metrics&filter=alive
+      - url: https://n1:7501/prometheus/sd?namespace=*&endpoint=metrics&filter=alive
         refresh_interval: 15s
         tls_config: { ca_file: /run/registry/ca.pem }
         authorization: { type: Bearer, credentials_file: /run/registry/prometheus.token }

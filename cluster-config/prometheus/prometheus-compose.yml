@@ -16,7 +16,7 @@ scrape_configs:
   # Registered instances that have an endpoint named "metrics".
   - job_name: registered
     http_sd_configs:
-      - url: http://n1:7501/prometheus/sd?endpoint=metrics&filter=alive
+      - url: http://n1:7501/prometheus/sd?namespace=*&endpoint=metrics&filter=alive
         refresh_interval: 15s
     relabel_configs:
       - source_labels: [__meta_registry_scheme]

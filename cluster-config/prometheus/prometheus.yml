@@ -13,11 +13,12 @@ scrape_configs:
     static_configs:
       - targets: ["127.0.0.1:7501", "127.0.0.1:7502", "127.0.0.1:7503"]
 
-  # Every registered instance that has an endpoint named "metrics", until its lease expires. Any node can serve this
-  # URL; use a load balancer if there is one. If the URL is unreachable, Prometheus keeps its last list of targets.
+  # Every registered instance of every namespace that has an endpoint named "metrics", until its lease expires. Any
+  # node can serve this URL; use a load balancer if there is one. If the URL is unreachable, Prometheus keeps its last
+  # list of targets.
   - job_name: registered
     http_sd_configs:
-      - url: http://127.0.0.1:7501/prometheus/sd?endpoint=metrics&filter=alive
+      - url: http://127.0.0.1:7501/prometheus/sd?namespace=*&endpoint=metrics&filter=alive
         refresh_interval: 15s
     relabel_configs:
       - source_labels: [__meta_registry_scheme]

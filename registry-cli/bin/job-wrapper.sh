@@ -13,9 +13,14 @@
 
 job_signals=(HUP INT QUIT TERM USR1 USR2 ALRM WINCH)
 
+# Whether this system and this bash let the launcher stay as the parent of the JVM.
+can_supervise() {
+  [[ $OSTYPE == linux* && -d /proc/self/fd ]] && ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] >= 404))
+}
+
 # runs_job ARGUMENT...: whether this command line has a job that run_wrapped can start. Otherwise the JVM starts it.
 runs_job() {
-  [[ $OSTYPE == linux* && -d /proc/self/fd ]] && ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] >= 404)) || return 1
+  can_supervise || return 1
   while (($# > 1)); do
     case $1 in
       lock) return 0 ;;
@@ -67,13 +72,7 @@ run_wrapped() {
   done
   trap 'interrupted=1; echo signal INT >&"$events"' INT
   echo >&"$events"
-  # If two signals arrive together, the wait builtin can miss a trap, lose the exit code or crash. So wait for EOF from the
-  # witness, which exits with the JVM. The timeout runs the trap of a signal that arrived just before the read.
-  while kill -0 "$jvm"; do
-    read -r -t 0.2 -u "$witness" _ || (($? > 128)) || sleep 0.02
-  done
-  trap '' "${job_signals[@]}"
-  wait "$jvm"
+  await_exit "$jvm" "$witness" # the witness exits with the JVM
   code=$?
   # A shell continues its script after Ctrl-C unless its child has died from the signal. Process 1 cannot kill itself.
   if [ -n "$interrupted" ] && ((code == 130 && $$ != 1)); then
@@ -81,6 +80,17 @@ run_wrapped() {
     kill -INT $$
   fi
   exit "$code"
+}
+
+# await_exit PID DESCRIPTOR: runs traps until a child has exited, and returns its exit code. The descriptor reaches EOF at that time.
+# If two signals arrive together, the wait builtin can miss a trap, lose the exit code or crash, so it runs only at the end.
+await_exit() {
+  while kill -0 "$1"; do
+    # The timeout runs the trap of a signal that arrived just before the read.
+    read -r -t 0.2 -u "$2" _ || (($? > 128)) || sleep 0.02
+  done
+  trap '' "${job_signals[@]}"
+  wait "$1"
 }
 
 run_jvm() {

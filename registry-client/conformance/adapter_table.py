@@ -1,7 +1,5 @@
 """The calls that adapters.py sends through every adapter, and through the plain client as the control."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from harness import PATIENCE, Json

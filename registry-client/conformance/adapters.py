@@ -10,8 +10,6 @@ JSON lines like the drivers of sessions.py, with these commands:
     close    closes the HTTP client and the view
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import json
@@ -24,7 +22,7 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
-from adapter_table import ADAPTERS, CUT, ROWS, UPLOAD, Row
+from adapter_table import ADAPTERS, ROWS, UPLOAD, Row
 from backends import Arrival, Backend, arrivals
 from cluster import Cluster
 from harness import (
@@ -130,7 +128,7 @@ class Adapter:
             expected, actual = concurrently(lambda each: each.send(path, **row.options), [control, caller])
             equal(actual, expected)
             equal(actual, actual | row.expected)
-            if row.outcome and (row.path != CUT or expected["failed"]):  # urllib3 1 accepts a truncated body
+            if row.outcome:
                 equal(caller.outcome(), row.outcome)
 
     def _fails_over(self, upload: bool) -> None:
@@ -144,7 +142,7 @@ class Adapter:
             for _ in range(150):
                 equal(caller.send("/echo").get("status"), 200)
             equal(len({each.connection.server for each in caller.arrivals}), 50)
-            pairs = zip(caller.arrivals, caller.arrivals[50:])
+            pairs = zip(caller.arrivals, caller.arrivals[50:], strict=False)
             reused = [a.connection is b.connection for a, b in pairs if b.time - a.time < MIN_IDLE_TIMEOUT]
             equal(reused.count(False), 0)
             return f"{len(reused)} calls reused a connection"
@@ -178,7 +176,7 @@ def build(language: str, checkout: Path) -> list[object]:
         return [output / "caller"]
     name, path = "JdkCaller", f"{libraries}/target/classes:{CHECKOUT}/registry-client/examples/target/dist/lib/*"
     if language == "spring":
-        target = "registry-spring-boot-starter/target"
+        target = "registry-client/spring-boot-starter/target"
         jars = (CHECKOUT / target / "classpath.txt").read_text().strip().split(":")
         # As in the starter's tests, omit the libraries that it only compiles against.
         dependencies = ":".join(jar for jar in jars if "spring-boot-health" not in jar and "-gateway-" not in jar)
@@ -205,7 +203,6 @@ def run(names: list[str], checkout: Path, only: str) -> None:
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--adapters", nargs="+", choices=ADAPTERS, default=ADAPTERS)
-    parser.add_argument("--without", nargs="+", choices=ADAPTERS, default=[])
     parser.add_argument("--only", default="", help="a part of the names of the rows to run")
     parser.add_argument("--checkout", type=Path, default=CHECKOUT, help="a built checkout whose libraries are tested")
     arguments = parser.parse_args()
@@ -214,7 +211,6 @@ if __name__ == "__main__":
     ENVIRONMENT["no_proxy"] = "*"
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     with cleanup:
-        chosen = [name for name in arguments.adapters if name not in arguments.without]
-        run(chosen, arguments.checkout.resolve(), arguments.only)
+        run(list(arguments.adapters), arguments.checkout.resolve(), arguments.only)
     print(f"The logs are in {WORK}\nadapters: {results.count(True)} passed, {results.count(False)} failed")
     sys.exit(0 if results and all(results) else 1)

@@ -1,7 +1,5 @@
 """The instances that the table of calls is sent to. The last segment of a path selects the response."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import threading

@@ -1,7 +1,5 @@
 """Scenarios for calls to instances. The REST clients watch a scripted node, and the Java client a real cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from harness import PATIENCE, equal, free_port

@@ -1,7 +1,5 @@
 """Real nodes with TLS and access control, and a TCP proxy that injects faults."""
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import json
@@ -23,6 +21,8 @@ from sessions import BALANCER_ADDRESSES, BALANCERS, URI, Driver, Session
 NODES = ["n1", "n2", "n3"]
 CERTS = WORK / "certs"
 CA = CERTS / "ca.pem"
+REGISTRYCTL = CHECKOUT / "registry-cli/bin/registryctl"
+VOTER_PORTS = "grpc", "http", "raft", "peer"
 # As variables, which earlier releases ignore if they do not know them.
 DISPOSABLE = {"REGISTRY_INSECURE": "true", "REGISTRY_MEMBERSHIP_ALLOW_BOOTSTRAP": "true"}
 
@@ -39,12 +39,13 @@ class Cluster:
 
     host_name = BALANCERS  # every node's certificate has it
 
-    def __init__(self, size: int = len(NODES), replicas: int = 0, secure: bool = True) -> None:
+    def __init__(self, size: int = len(NODES), replicas: int = 0, secure: bool = True, consul: bool = False) -> None:
+        self.consul = consul
         self.token_file, digest = new_token("root")
         (WORK / "operators").write_text(f"root {digest}\n")
         self.voters = NODES[:size]
         self.replicas = [f"r{number + 1}" for number in range(replicas)]
-        self.ports = {node: {name: free_port() for name in ("grpc", "http", "raft", "peer")} for node in self.voters}
+        self.ports = {node: {name: free_port() for name in VOTER_PORTS} for node in self.voters}
         self.ports |= {node: {name: free_port() for name in ("grpc", "http")} for node in self.replicas}
         self.serving = self.replicas or self.voters
         self.client_ports = [self.ports[node] for node in self.serving]
@@ -88,6 +89,28 @@ class Cluster:
 
     def kill_leader(self) -> None:
         self.running.pop(self.leader()).kill()
+
+    def add_certificates(self, nodes: list[str]) -> None:
+        execute(REGISTRYCTL, "certs", "add", CERTS, *(f"{node}={self.ip(node)}" for node in nodes))
+
+    def replace(self, former: str, node: str) -> None:
+        """Adds a node with new addresses, and then removes and stops another, as docs/operations/members.md says."""
+        self.ports[node], self._idle[node] = {name: free_port() for name in VOTER_PORTS}, []
+        self.voters.append(node)
+        self.launch(node)
+        eventually(lambda: self.running[node].printed("waiting to be added"), seconds=300)
+        addresses = {f"{name}_address": self.address(node, name) for name in VOTER_PORTS}
+        self._change_members("POST", "/v1/members", {"node_id": node, **addresses})
+        self._change_members("DELETE", f"/v1/members/{former}", {})
+        self.voters.remove(former)
+        (process := self.running.pop(former)).terminate()
+        process.wait(PATIENCE)
+        del self.ports[former]
+        self.start()
+
+    def _change_members(self, method: str, path: str, body: Json) -> None:
+        """Repeats a request until the leader confirms it. A slow attempt may go on after its response."""
+        eventually(lambda: any(self.send(n, method, path, body)[0] in (200, 404) for n in self.voters), seconds=300)
 
     def lose_data(self) -> None:
         self.kill_voters()
@@ -140,13 +163,12 @@ class Cluster:
         return HTTPConnection(self.address(node, "http"), timeout=20)
 
     def _create_certificates(self) -> ssl.SSLContext:
-        ctl = CHECKOUT / "registry-cli/bin/registryctl"
         members = [f"{node}={self.ip(node)}" for node in NODES]
-        execute(ctl, "certs", "init", CERTS, "--cluster", "test", "--host", self.host_name, *members)
+        execute(REGISTRYCTL, "certs", "init", CERTS, "--cluster", "test", "--host", self.host_name, *members)
         if self.replicas:
-            execute(ctl, "certs", "replica", CERTS, *{self.ip(node) for node in self.replicas}, self.host_name)
+            execute(REGISTRYCTL, "certs", "replica", CERTS, *{self.ip(node) for node in self.replicas}, self.host_name)
         for workload in "app", "stranger":
-            execute(ctl, "certs", "client", CERTS, workload)
+            execute(REGISTRYCTL, "certs", "client", CERTS, workload)
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.load_verify_locations(CA)
         return context
@@ -159,6 +181,8 @@ class Cluster:
             "cluster": {"id": "test", "members": [{"id": voter, **addresses(voter)} for voter in self.voters]},
             "node": {"id": node, "data-dir": WORK / "data" / node},
         }
+        if self.consul:
+            config["consul"] = {"enabled": True}
         if node in self.replicas:
             config["node"] |= {"role": "replica", **addresses(node, "-address")}
         if self.tls:
@@ -171,9 +195,9 @@ class Cluster:
 class Namespace:
     """The part of the cluster that one scenario uses for one language."""
 
-    def __init__(self, cluster: Cluster, driver: Driver) -> None:
+    def __init__(self, cluster: Cluster, driver: Driver, name: str = "") -> None:
         self.cluster, self.driver = cluster, driver
-        self.name = f"{driver.language}-{secrets.token_hex(4)}"
+        self.name = name or f"{driver.language}-{secrets.token_hex(4)}"
         self.services = f"/v1/namespaces/{self.name}/services"
         self._protocol = "grpc" if driver.language == "java" else "http"
         self._sessions: list[Session] = []

@@ -1,7 +1,5 @@
 """Faults of the whole cluster. They follow each other, and all clients go through each one together."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Callable
 from functools import partial

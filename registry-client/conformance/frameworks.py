@@ -20,8 +20,6 @@ once as "front" and several times as "back". All applications share one node wit
 Keep idle connections open for a minute, or not at all. Otherwise a POST may meet a connection that is being closed.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import shutil
@@ -87,7 +85,7 @@ def go_build(directory: Path) -> None:
     execute("go", "build", "-o", directory / "proxy", cwd=LIBRARIES / "conformance/applications/go")
 
 
-NEST = [f"@nestjs/{name}" for name in ("common@11", "core@11", "platform-express@11", "axios@4")]
+NEST = [f"@nestjs/{name}@12" for name in ("common", "core", "platform-express", "axios")]
 
 APPLICATIONS = [
     Application("django-uwsgi", "django", [sys.executable, "serve.py"], reload=hang_up),

@@ -1,7 +1,5 @@
 """Processes, waiting, and the reporting of results."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import signal
@@ -13,9 +11,8 @@ import traceback
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
-T = TypeVar("T")
 Json = dict[str, Any]
 
 LIBRARIES = Path(__file__).resolve().parents[1]
@@ -105,7 +102,7 @@ def throughout(seconds: float, read: Callable[[], object], expected: object = Tr
     equal(read(), expected)
 
 
-def concurrently(action: Callable[[T], Any], items: Iterable[T]) -> list[Any]:
+def concurrently[T](action: Callable[[T], Any], items: Iterable[T]) -> list[Any]:
     pool = ThreadPoolExecutor(200)
     try:
         return list(pool.map(action, items))

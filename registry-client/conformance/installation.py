@@ -1,7 +1,5 @@
 """Installs the libraries outside the checkout, and saves the programs of their guides beside them."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,16 +1,16 @@
 """Scenarios for all clients against a healthy cluster."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 
+import crashes
+from backends import Backend
 from cluster import CERTS, Namespace
 from harness import LIBRARIES, PATIENCE, WORK, Process, concurrently, equal, eventually, execute, throughout
 from sessions import URI
 
 Scenario = Callable[[Namespace], object]
-SCENARIOS: list[Scenario] = []
+SCENARIOS: list[Scenario] = [crashes.rest_crashes_are_reported_and_planned_stops_are_not]
 
 
 def scenario(function: Scenario) -> Scenario:
@@ -205,6 +205,77 @@ def a_denied_certificate_can_be_replaced(space: Namespace) -> None:
     eventually(lambda: space.driver.process.printed(space.name, "workload/stranger"))
     install("app")
     client.await_state("registered")
+
+
+@scenario
+def rest_callers_can_ask_for_passing_instances_only(space: Namespace) -> None:
+    space.add("a")
+    space.add("w", checks=[{"name": "disk", "status": "CHECK_STATUS_WARNING"}])
+    client = space.connect()
+    equal(client("lookup", service="orders"), ["a", "w"])
+    equal(client("lookup", service="orders", passing_only=True), ["a"])
+    client("watch", service="orders", passing_only=True)
+    client.await_instances("a")
+    space.add("a", status="REPORTED_STATUS_DOWN")
+    client.await_instances("")
+    assert client.error("choose", count=1)
+
+
+@scenario
+def rest_views_of_an_exclusive_tag_choose_only_its_holder(space: Namespace) -> None:
+    first, second, caller = space.connect(), space.connect(), space.connect()
+    for client, name in (first, "a"), (second, "b"):
+        client.register(id=name, exclusive_tags=["primary"])
+        client.await_state("registered")
+    caller("watch", service="orders", selector="primary")
+    caller.await_instances("a")
+    first("update", status="DOWN")
+    caller.await_instances("b")
+    first("update", status="UP")
+    equal((caller("lookup", service="orders", selector="primary"), caller("choose", count=4)), (["b"], {"b": 4}))
+    for client in first, second:
+        client("update", status="DOWN")
+    caller.await_instances("")
+    assert caller.error("choose", count=1)  # panic mode has no former holder to offer
+
+
+@scenario
+def rest_calls_can_name_a_service_of_another_namespace(space: Namespace) -> None:
+    other, backend = Namespace(space.cluster, space.driver), Backend()
+    space.add("own")
+    client, service = space.connect(), f"{other.name}/orders"
+    client.register(service=service, uri=backend.uri)
+    client("watch", service=service)
+    client.await_instances("a")
+    equal((other.status(), space.status()), ("UP", "absent"))
+    equal((client("lookup", service=service), client("lookup", service="orders")), (["a"], ["own"]))
+    assert client("call")  # to http://orders/
+    consumers = space.cluster.api("GET", f"{other.services}/orders/consumers")["consumers"]
+    equal({each["reported_service"] for each in consumers}, {"orders"})
+    client("close")
+    equal(other.status(), "absent")
+
+
+@scenario
+def rest_views_name_the_namespace_that_has_a_missing_service(space: Namespace) -> None:
+    (other := Namespace(space.cluster, space.driver)).add("a", service=space.name)
+    client = space.connect()
+    client("watch", service=space.name)
+    eventually(lambda: f"another namespace: {other.name}/{space.name}" in client.error("choose", count=1))
+
+
+@scenario
+def a_client_stays_with_its_load_balancer(space: Namespace) -> None:
+    proxy = space.proxies()[0]
+    client = space.connect([proxy])
+    space.add("a")
+    client("watch", service="orders")
+    client.await_instances("a")
+    throughout(12, lambda: client("lookup", service="orders"), ["a"])  # until it has read the member list
+    proxy.freeze()
+    space.add("b")
+    assert client.error("lookup", service="orders")
+    equal(client("instances"), ["a"])
 
 
 @scenario

@@ -1,7 +1,5 @@
 """Compares the messages that the scripted nodes have sent with those of a real node."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import re
@@ -49,12 +47,14 @@ def fields(value: object, path: str = "") -> Iterator[str]:
 def responses(cluster: Cluster) -> Iterator[Json]:
     def register(name: str) -> Json:
         spec = instance(name)["spec"] | {"lease": {"ttl_millis": 600_000}}
+        spec["exclusive_tags"] = ["primary"]
         spec["metadata"]["registry-warmup-millis"] = "3600000"
         return cluster.api("POST", f"{SERVICE}/instances", instance=spec)
 
     yield {"response": (registered := register("a"))}
     yield {"response": cluster.api("POST", "/v1/leases:renew", lease_ids=[registered["lease_id"]])}
     yield {"response": cluster.api("GET", f"{SERVICE}/instances")}
+    yield {"response": cluster.api("GET", "/v1/members?without_status=true")}
     register("drained")
     assert cluster.api("PUT", f"{SERVICE}/instances/drained/override", status="draining")
     with contextlib.closing(cluster.connect(cluster.voters[0])) as connection:

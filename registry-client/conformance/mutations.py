@@ -1,7 +1,5 @@
 """Tests the suite: removes one rule from a copy of a library, and expects the rule's scenario to fail."""
 
-from __future__ import annotations
-
 import shutil
 import sys
 from functools import partial

@@ -1,7 +1,5 @@
 """Checks that each library still has the public names of the releases. See docs/internals/releasing.md."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator
@@ -67,7 +65,7 @@ def python_names() -> Iterator[str]:
 
 def _parameters(arguments: ast.arguments) -> Iterator[str]:
     positional = [each.arg for each in arguments.args if each.arg != "self"]
-    keywords = {each.arg: default for each, default in zip(arguments.kwonlyargs, arguments.kw_defaults)}
+    keywords = dict(zip((each.arg for each in arguments.kwonlyargs), arguments.kw_defaults, strict=True))
     optional = positional[len(positional) - len(arguments.defaults) :] + [name for name in keywords if keywords[name]]
     yield from (f"argument {position}: {name}" for position, name in enumerate(positional, 1))
     yield from (f"keyword {name}" for name in [*positional, *keywords])

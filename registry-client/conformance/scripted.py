@@ -1,7 +1,5 @@
 """Scenarios for the REST clients with responses that real nodes cannot be made to send on demand."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import resource
@@ -29,8 +27,8 @@ def slow(scenario: Scenario) -> Scenario:
     return scenario
 
 
-def watch(client: Session, nodes: ScriptedNodes, *instances: Json, zone: str = "") -> Request:
-    client("watch", service="orders", zone=zone)
+def watch(client: Session, nodes: ScriptedNodes, *instances: Json, **query: object) -> Request:
+    client("watch", service="orders", **query)
     stream = nodes.expect("GET")
     stream.snapshot(*instances)
     eventually(lambda: client("stale"), False)
@@ -47,6 +45,8 @@ def register(client: Session, nodes: ScriptedNodes, ttl: int) -> None:
 def bad_arguments_name_their_field(client: Session, nodes: ScriptedNodes) -> None:
     fields = {"service": "a b", "id": "a b", "weight": -1, "ttl": 90000, "warmup": -1, "status": "up", "zone": "?"}
     more = [("uri", "host:80"), ("uri", "http://0.0.0.0:80"), ("tags", [""]), ("metadata", {"k": "v" * 9000})]
+    assert "exclusive" in client.error("register", service="orders", uri=URI, exclusive_tags=["Primary"]).lower()
+    more += [("service", name) for name in ("/orders", "shop/", "a/b/c", "*/orders")]
     for field, value in [*fields.items(), *more]:
         assert field in client.error("register", **{"service": "orders", "uri": URI, field: value}).lower(), field
     (token := WORK / client.name).write_text("secret")
@@ -57,11 +57,20 @@ def bad_arguments_name_their_field(client: Session, nodes: ScriptedNodes) -> Non
 
 
 @fast
-def token_files_are_reread_in_any_encoding(client: Session, nodes: ScriptedNodes) -> None:
+def a_token_file_must_be_utf8(client: Session, nodes: ScriptedNodes) -> None:
+    for encoding in "utf-16", "utf-16-le", "latin-1":
+        (file := WORK / client.name).write_text("# M\u00fcller\nREGISTRY_TOKEN=a\n", encoding)
+        assert f"{file} is not UTF-8" in client.error("connect", urls=nodes.urls, addresses=[], token_file=file)
+    client("connect", urls=nodes.urls, addresses=[])
+
+
+@fast
+def token_files_are_reread_in_any_format(client: Session, nodes: ScriptedNodes) -> None:
     (file := WORK / client.name).write_text("first")
     client("connect", urls=nodes.urls, addresses=[], token_file=file)
     for text, encoding, token in [
-        ("a\r\n", "utf-16", "a"),
+        ("a\r\n", "ascii", "a"),
+        ("unreadable", "utf-16", "a"),
         (' "Bearer b" \n', "utf-8-sig", "b"),
         ("# comment\r\nexport REGISTRY_TOKEN='c'\r\n", "ascii", "c"),
         ('{"name": "x", "token": "d"}', "ascii", "d"),
@@ -169,15 +178,29 @@ def a_replaced_registration_reclaims_only_a_vacant_id(client: Session, nodes: Sc
 @fast
 def close_drains_and_then_deregisters(client: Session, nodes: ScriptedNodes) -> None:
     register(client, nodes, ttl=600)
+    start = time.monotonic()
     closed = client.start("close")
     (drain := nodes.expect("PATCH")).respond()
     while (request := nodes.expect()).method == "PATCH":
         request.respond()
     request.reject(404, "LEASE_UNKNOWN")
     equal((drain.body["status"], request.method), ("REPORTED_STATUS_DRAINING", "DELETE"))
-    assert request.path.endswith(f"?lease_id={LEASE}") and request.time - drain.time > 1.9
+    assert request.path.endswith(f"?lease_id={LEASE}")
+    # A drain ends two seconds after its confirmation, but at most five after the call.
+    assert request.time > min(drain.time + 1.9, start + 4.9)
     closed.result(PATIENCE)
     assert "closed" in client.error("update", weight=1)
+
+
+@fast
+def a_node_that_rejects_the_reason_of_a_crash_still_deregisters(client: Session, nodes: ScriptedNodes) -> None:
+    register(client, nodes, ttl=600)
+    closed = client.start("crash", reason="\u00fc" * 300)
+    (first := nodes.expect("DELETE")).reject(400, "INVALID_FIELD")
+    (second := nodes.expect("DELETE")).respond()
+    equal(first.path, f"{second.path}&crashed=true&reason={'%C3%BC' * 255}")
+    closed.result(PATIENCE)
+    eventually(lambda: client.driver.process.printed(client.name, "planned stop"))
 
 
 @fast
@@ -310,6 +333,18 @@ def a_view_retains_instances_for_one_ttl_after_a_data_loss(client: Session, node
 
 
 @fast
+def a_data_loss_leaves_no_former_holder_of_an_exclusive_tag(client: Session, nodes: ScriptedNodes) -> None:
+    def holder(name: str) -> Json:
+        found = instance(name)
+        found["spec"] |= {"tags": ["db", "primary"], "exclusive_tags": ["primary"], "lease": {"ttl_millis": "600000"}}
+        return found
+
+    for selector, retained in ("primary", {}), ("", {"a": "db"}):
+        watch(client, nodes, holder("a"), selector=selector).snapshot(holder("b"), founding_id="2")
+        eventually(lambda: client("tags"), {"b": "db primary", **retained})
+
+
+@fast
 def a_first_watch_falls_back_to_a_stale_read(client: Session, nodes: ScriptedNodes) -> None:
     client("watch", service="orders")
     for _ in range(2):
@@ -320,14 +355,33 @@ def a_first_watch_falls_back_to_a_stale_read(client: Session, nodes: ScriptedNod
 
 @fast
 def choices_follow_the_traffic_rule(client: Session, nodes: ScriptedNodes) -> None:
-    held = [instance(name, held=True, status="EFFECTIVE_STATUS_LAPSED") for name in "bcde"]
-    stream = watch(client, nodes, instance("a"), *held[:3])
-    equal(client("choose", count=4), {"a": 4})
+    held = [instance(name, held=True, status="EFFECTIVE_STATUS_LAPSED") for name in "bcdef"]
+    stream = watch(client, nodes, instance("a"), *({**each, "healthy": False} for each in held))
+    equal(client("choose", count=12), {"a": 12})
+    stream.snapshot(*held)
+    client.await_instances("b c d e f")
     stream.snapshot(instance("a"), *held)
-    client.await_instances("a b c d e")
+    client.await_instances("a")
     stream.snapshot(instance("a", **LAPSED), instance("b", override={"reason": ""}, **LAPSED))
     client.await_instances("")
     equal(client("choose", count=4), {"a": 4})
+
+
+@fast
+def passing_only_admits_no_warning_and_nothing_retained(client: Session, nodes: ScriptedNodes) -> None:
+    warning = instance("w", status="EFFECTIVE_STATUS_WARN")
+    held = instance("h", held=True, status="EFFECTIVE_STATUS_LAPSED")
+    stream = watch(client, nodes, instance("a"), warning, passing_only=True)
+    equal((client("instances"), client("choose", count=4)), (["a"], {"a": 4}))
+    for others in [warning], [held], [instance("d", **LAPSED)], []:
+        stream.snapshot(instance("a"))
+        client.await_instances("a")
+        stream.snapshot(*others, founding_id="1" if others else "2")  # the last one follows a data loss
+        client.await_instances("")
+        assert "none is passing" in client.error("choose", count=1)
+        lookup = client.start("lookup", service="orders", passing_only=True)
+        nodes.expect("GET").respond(instances=others)
+        equal(lookup.result(PATIENCE), [])
 
 
 @fast
@@ -343,7 +397,7 @@ def choices_follow_zone_weight_and_warmup(client: Session, nodes: ScriptedNodes)
 def expired_instances_keep_no_calls_from_a_live_zone(client: Session, nodes: ScriptedNodes) -> None:
     held = [instance(name, zone="z", held=True, status="EFFECTIVE_STATUS_LAPSED") for name in "abcd"]
     stream = watch(client, nodes, *held, instance("e"), zone="z")
-    equal(sorted(client("choose", count=50)), list("abcde"))
+    equal(client("choose", count=50), {"e": 50})
     stream.snapshot(*held, instance("f", held=True, status="EFFECTIVE_STATUS_LAPSED"))
     client.await_instances("a b c d f")
     equal(sorted(client("choose", count=50)), list("abcd"))
@@ -368,6 +422,51 @@ def python_fork_restarts_views_and_leaves_registrations(client: Session, nodes: 
     parent.change("JOINED", "c")
     client.await_instances("a c")
     assert nodes.requests.empty()
+
+
+def nodes_in_use(nodes: ScriptedNodes) -> set[int]:
+    """Rejects the next renewals, so that a client with a short lease tries all the nodes that it knows."""
+    requests = []
+    for _ in range(2 * len(nodes.urls)):
+        (request := nodes.expect("POST")).reject(503, "NO_LEADER")
+        requests.append(request)
+    return {request.node for request in requests}
+
+
+@slow
+def verified_members_are_used_until_they_are_removed(client: Session, nodes: ScriptedNodes) -> None:
+    nodes.members = {"n0": 0, "n1": 1, "elsewhere": 2}
+    client("connect", urls=[nodes.urls[0].replace("127.0.0.1", "localhost")], addresses=[])
+    register(client, nodes, ttl=1)
+    eventually(lambda: nodes_in_use(nodes), {0, 1})
+    nodes.members, nodes.log_index = {"n0": 0, "n2": 2}, 20
+    eventually(lambda: nodes_in_use(nodes), {0, 2}, seconds=25)  # after failures, sooner than the regular poll
+    nodes.log_index, nodes.members, polls = 15, {"n0": 0, "n1": 1}, len(nodes.polls)  # as a lagging node lists them
+    while len(nodes.polls) < polls + 3:
+        equal(nodes_in_use(nodes), {0, 2})
+
+
+@slow
+def a_hung_former_member_delays_no_renewal(client: Session, nodes: ScriptedNodes) -> None:
+    nodes.members, nodes.silent = {"n0": 0, "n1": 1}, {2}
+    register(client, nodes, ttl=1)
+    eventually(lambda: nodes_in_use(nodes), {0, 1})
+
+
+@slow
+def a_configured_url_returns_when_the_members_hang(client: Session, nodes: ScriptedNodes) -> None:
+    a_hung_former_member_delays_no_renewal(client, nodes)
+    nodes.silent = {0, 1}
+    eventually(lambda: 2 in nodes_in_use(nodes), seconds=45)
+
+
+@slow
+def a_client_stays_with_a_load_balancer(client: Session, nodes: ScriptedNodes) -> None:
+    nodes.members = {"n1": 1, "n2": 2}
+    client("connect", urls=nodes.urls[:1], addresses=[])
+    register(client, nodes, ttl=1)
+    throughout(12, lambda: nodes_in_use(nodes), {0})
+    eventually(lambda: nodes_in_use(nodes) == {0} and nodes.polls, [0])
 
 
 @slow

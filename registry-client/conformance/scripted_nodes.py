@@ -1,7 +1,5 @@
 """HTTP servers that pass each request to a scenario, which writes the response."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import queue
@@ -48,12 +46,13 @@ def instance(name: str, weight: int = 100, uri: str = URI, zone: str = "", **fie
 
 class Request:
     def __init__(self, node: int, connection: socket.socket) -> None:
-        self.node, self.connection, self.time = node, connection, time.monotonic()
+        self.node, self.connection = node, connection
         self.bytewise = self._streaming = False
         self.after_response: Callable[[], None] | None = None
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         with connection.makefile("rb") as stream:
             self.method, self.path, _ = stream.readline().decode().split()
+            self.time = time.monotonic()  # Go may open a connection long before it has a request for it
             self.headers = parse_headers(stream)
             content = stream.read(int(self.headers.get("content-length", 0)))
             while "transfer-encoding" in self.headers and (chunk := stream.read(int(stream.readline(), 16) + 2)[:-2]):
@@ -115,6 +114,10 @@ class ScriptedNodes:
     def __init__(self, count: int = 3) -> None:
         self.requests: queue.Queue[Request] = queue.Queue()
         self.urls = []
+        self.members: dict[str, int] = {}  # the number of the node whose address each id advertises
+        self.log_index = 10
+        self.silent: set[int] = set()  # the nodes that do not list them
+        self.polls: list[int] = []  # the nodes that were asked for the members, which they list by themselves
         for node in range(count):
             # Open until the end of the run, so that the port is not reused for another scenario.
             listener = cleanup.enter_context(socket.create_server(("127.0.0.1", 0)))
@@ -163,4 +166,15 @@ class ScriptedNodes:
 
     def _read(self, node: int, connection: socket.socket) -> None:
         with contextlib.suppress(OSError, ValueError):
-            self.requests.put(Request(node, cleanup.enter_context(connection)))
+            request = Request(node, cleanup.enter_context(connection))
+            if request.path != "/v1/members?without_status=true":
+                self.requests.put(request)
+            elif node not in self.silent:
+                self._list_members(request)
+
+    def _list_members(self, request: Request) -> None:
+        addresses = {name: self.urls[node].removeprefix("http://") for name, node in self.members.items()}
+        members = [{"node_id": name, "http_address": address} for name, address in addresses.items()]
+        header = HEADER | {"node_id": f"n{request.node}", "log_index": str(self.log_index)}
+        self.keep_alive(request).respond(header=header, members=members)
+        self.polls.append(request.node)

@@ -1,7 +1,5 @@
 """Runs the servers of the guides under continuous calls: driver -> "orders" (under test) -> "payments" (this file)."""
 
-from __future__ import annotations
-
 import signal
 import socket
 import sys

@@ -5,13 +5,14 @@ prints {"number", "result"} or {"number", "error"} for each. Warnings go to stan
 with at most one registration and one view. Times are in seconds.
 
     connect    urls, addresses (gRPC), namespace, token_file, ca_file, cert_file, key_file
-    register   service, id, uri, ttl, warmup, zone, tags, metadata
+    register   service, id, uri, ttl, warmup, zone, tags, exclusive_tags, metadata
     update     status, weight, metadata; returns once the registry has confirmed them
     state      returns the state and the lease id of the registration
-    watch      service, selector, zone
+    watch      service, selector, zone, passing_only
     instances  returns the ids that get traffic
+    tags       returns the tags of each of them, joined by spaces (not for Java)
     stale      returns true if the view is not connected
-    lookup     service, selector; returns ids
+    lookup     service, selector, passing_only; returns ids
     choose     count, failing (ids whose calls fail), hanging (an id without results); returns the count for each id
     call       sends an HTTP request to the watched service "orders" in the way of the guide, and returns the response
                body; stream (sends the body as a stream that can be read once); header (the value of a header);
@@ -19,12 +20,11 @@ with at most one registration and one view. Times are in seconds.
     call_function  the same with a function that is passed to the library's `call` (not for Go)
                body; stream; once (forbids repeating the function); throw (it throws an error with the text "unknown")
     measure    count; returns the nanoseconds per choice (not for Java)
+    crash      reason; deregisters the instance as crashed (not for Java)
     close
 
 In a driver, the host name BALANCERS resolves to BALANCER_ADDRESSES, always in that order.
 """
-
-from __future__ import annotations
 
 import itertools
 import json
@@ -48,6 +48,20 @@ class CommandError(Exception):
     pass
 
 
+def build_driver(language: str, libraries: Path = LIBRARIES) -> list[object]:
+    """Returns the command that starts the driver."""
+    drivers = libraries / "conformance/drivers"
+    if language == "go":
+        execute("go", "build", "-o", WORK / "driver", ".", cwd=drivers)
+        return [WORK / "driver"]
+    if language == "java":
+        java = Path(os.environ["JAVA_HOME"], "bin/java") if os.environ.get("JAVA_HOME") else "java"
+        flags = ["-XX:TieredStopAtLevel=1", f"-Dlogback.configurationFile={drivers}/logback.xml"]
+        flags.append(f"-Djdk.net.hosts.file={LIBRARIES}/conformance/drivers/hosts")
+        return [java, *flags, "-cp", libraries / "examples/target/dist/lib/*", drivers / "ConformanceDriver.java"]
+    return ["node", drivers / "driver.mjs"] if language == "node" else [sys.executable, drivers / "driver.py"]
+
+
 class Driver:
     def __init__(
         self, language: str, command: list[object] | None = None, libraries: Path = LIBRARIES, **options: Any
@@ -56,7 +70,7 @@ class Driver:
         self._replies: dict[int, Future[Any]] = {}
         self._lock = threading.Lock()
         variables = {"PYTHONPATH": str(libraries / "python")}
-        self.command = command or self._build(libraries)
+        self.command = command or build_driver(language, libraries)
         self.process = Process(
             language, self.command, variables, stdin=subprocess.PIPE, stdout=subprocess.PIPE, **options
         )
@@ -71,18 +85,6 @@ class Driver:
             self.process.stdin.write(f"{line}\n".encode())
             self.process.stdin.flush()
         return reply
-
-    def _build(self, libraries: Path) -> list[object]:
-        drivers = libraries / "conformance/drivers"
-        if self.language == "go":
-            execute("go", "build", "-o", WORK / "driver", ".", cwd=drivers)
-            return [WORK / "driver"]
-        if self.language == "java":
-            java = Path(os.environ["JAVA_HOME"], "bin/java") if os.environ.get("JAVA_HOME") else "java"
-            flags = ["-XX:TieredStopAtLevel=1", f"-Dlogback.configurationFile={drivers}/logback.xml"]
-            flags.append(f"-Djdk.net.hosts.file={LIBRARIES}/conformance/drivers/hosts")
-            return [java, *flags, "-cp", libraries / "examples/target/dist/lib/*", drivers / "ConformanceDriver.java"]
-        return ["node", drivers / "driver.mjs"] if self.language == "node" else [sys.executable, drivers / "driver.py"]
 
     def _read(self) -> None:
         for reply in map(json.loads, self.process.stdout or []):

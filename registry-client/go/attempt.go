@@ -67,8 +67,8 @@ func (a *attempt) instanceFailed(err error, cancelled *cancellations) bool {
 		return false
 	}
 	ended := a.request.Context().Err()
-	var network *net.OpError
-	failed := a.contacted.Load() || errors.As(err, &network) ||
+	_, network := errors.AsType[*net.OpError](err)
+	failed := a.contacted.Load() || network ||
 		!a.queued.Load() && (ended != nil || errors.Is(err, context.DeadlineExceeded)) // the base transport may report no events
 	// The cause of a cancellation is ignored, because an errgroup passes on the timeout of another call.
 	return failed && (!errors.Is(ended, context.Canceled) || cancelled.count(a.started, time.Now()))
@@ -80,10 +80,10 @@ func (a *attempt) waitsForCaller() bool { return a.body != nil && a.body.stalled
 // fail to connect after it has sent the request. That is harmless only for a read, which net/http itself resends if a
 // pooled connection breaks.
 func (a *attempt) mayRepeat(err error, base http.RoundTripper) bool {
-	var network *net.OpError
+	network, ok := errors.AsType[*net.OpError](err)
 	method := a.request.Method
 	readOnly := method == "" || method == http.MethodGet || method == http.MethodHead
-	return errors.As(err, &network) && network.Op == "dial" && (readOnly || !a.sent.Load() || resendsOnlyUnprocessed(base, a.request))
+	return ok && network.Op == "dial" && (readOnly || !a.sent.Load() || resendsOnlyUnprocessed(base, a.request))
 }
 
 // resendsOnlyUnprocessed reports whether a transport dials again only if the server cannot have processed the request, as
@@ -100,8 +100,7 @@ func resendsOnlyUnprocessed(transport http.RoundTripper, req *http.Request) bool
 
 // isLocal recognizes a lack of sockets, and a body that differs from its declared length, for which net/http has no type.
 func isLocal(err error) bool {
-	var network *net.OpError
-	if errors.As(err, &network) && network.Op == "dial" {
+	if network, ok := errors.AsType[*net.OpError](err); ok && network.Op == "dial" {
 		return strings.HasPrefix(network.Err.Error(), "socket: ")
 	}
 	return strings.Contains(err.Error(), "http: ContentLength=")

@@ -9,7 +9,6 @@ import (
 )
 
 const (
-	maxLoadFactor   = 4 // the multiple of its normal load that an instance with a valid lease is expected to carry
 	maxFailures     = 5
 	ejectionTime    = 10 * time.Second
 	maxEjectionTime = 5 * time.Minute
@@ -123,11 +122,10 @@ func (b *balancer) selectCandidates(now time.Time) {
 	}
 	working := filter(eligible, func(each *Instance) bool { return !ejected[each] })
 	nearby := filter(working, func(each *Instance) bool { return b.zone != "" && each.Zone == b.zone && each.Healthy })
-	// Expired instances must not keep calls away from live ones.
-	if len(nearby) == 0 || (allHeld(nearby) && !allHeld(working)) {
+	if len(nearby) == 0 {
 		nearby = working
 	}
-	b.stages = [][]*Instance{nearby, working, eligible, filter(known, isHealthy)}
+	b.stages = [][]*Instance{nearby, working, eligible, filter(known, isLiveOrRetained)}
 	b.histories, b.picker = histories, newPicker(nearby, now)
 	if len(failing) > 0 {
 		b.picker.validFor = min(b.picker.validFor, until(failing[len(failing)-1]).Sub(now))
@@ -185,21 +183,19 @@ func (p *picker) search(index int, weight int64) int {
 	return index
 }
 
-// trafficRule returns the healthy instances, without the expired ones if the others can carry the load.
+// trafficRule returns the live instances or, if there are none, those that self-preservation retains.
 func trafficRule(instances []*Instance) []*Instance {
-	healthy := filter(instances, isHealthy)
-	if live := filter(healthy, func(each *Instance) bool { return !each.Held }); len(live)*maxLoadFactor >= len(healthy) {
+	candidates := filter(instances, isLiveOrRetained)
+	if live := filter(candidates, func(each *Instance) bool { return !each.Held }); len(live) > 0 {
 		return live
 	}
-	return healthy
+	return candidates
 }
 
-func isHealthy(instance *Instance) bool { return instance.Healthy }
+func isPassing(instance *Instance) bool { return instance.Status == StatusUp }
 
-func filter(instances []*Instance, keep func(*Instance) bool) []*Instance {
-	return slices.DeleteFunc(slices.Clone(instances), func(each *Instance) bool { return !keep(each) })
-}
+func isLiveOrRetained(instance *Instance) bool { return instance.Healthy || instance.retained }
 
-func allHeld(instances []*Instance) bool {
-	return len(filter(instances, func(each *Instance) bool { return each.Held })) == len(instances)
+func filter[T any](items []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(items), func(each T) bool { return !keep(each) })
 }

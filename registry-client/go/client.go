@@ -9,7 +9,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/url"
@@ -43,17 +42,18 @@ type Config struct {
 
 // Query selects the instances of a service.
 type Query struct {
-	Service  string
+	Service  string // SERVICE or NAMESPACE/SERVICE
 	Selector string // such as "version=2"
 	Zone     string // the zone that the choices of a view prefer
+
+	// PassingOnly selects only the instances whose status is StatusUp, even if that leaves none.
+	PassingOnly bool
 }
 
-// Client is a client of one namespace.
+// Client is a client of the registry. A service is in its namespace, unless it is named as NAMESPACE/SERVICE.
 type Client struct {
 	namespace string
-	nodes     []string
-	orders    []addressOrder // one for each node
-	preferred atomic.Int32
+	members   *members
 	service   atomic.Pointer[string] // the reported service; nil until it is known
 	outage    outage
 	token     func() string
@@ -75,7 +75,10 @@ func New(config Config) (*Client, error) {
 	config.CAFile, config.CertFile = cmp.Or(config.CAFile, env("CA")), cmp.Or(config.CertFile, env("CERT"))
 	config.KeyFile = cmp.Or(config.KeyFile, env("KEY"), config.CertFile)
 	logs := &logQueue{target: cmp.Or(config.Logger, slog.Default())}
-	namespace, logger := cmp.Or(config.Namespace, env("NAMESPACE"), "default"), logs.logger()
+	namespace, logger := cmp.Or(config.Namespace, env("NAMESPACE")), logs.logger()
+	if _, set := os.LookupEnv("REGISTRY_NAMESPACE"); !set { // a blank variable was meant to name another namespace
+		namespace = cmp.Or(namespace, "default")
+	}
 	nodes, nodesErr := config.parseNodes(cmp.Or(strings.Join(config.URLs, ","), env("URLS"), localCluster))
 	token, tokenErr := reloading(logger, config.loadToken, config.TokenFile)
 	tlsConfig, tlsErr := reloading(logger, config.loadTLS, config.CAFile, config.CertFile, config.KeyFile)
@@ -84,9 +87,8 @@ func New(config Config) (*Client, error) {
 	if err := errors.Join(checkName("Namespace", namespace, 1, 255), nodesErr, tokenErr, tlsErr, serviceErr); err != nil {
 		return nil, err
 	}
-	c := &Client{namespace: namespace, nodes: nodes, token: token, logs: logs, registrations: map[*Registration]bool{}}
+	c := &Client{namespace: namespace, token: token, logs: logs, registrations: map[*Registration]bool{}}
 	c.adoptService(service)
-	c.orders = make([]addressOrder, len(nodes))
 	c.transport = &http.Transport{
 		DialContext: func(ctx context.Context, _, node string) (net.Conn, error) {
 			return dial(ctx, node, nil)
@@ -98,6 +100,7 @@ func New(config Config) (*Client, error) {
 		IdleConnTimeout:    90 * time.Second,
 	}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
+	c.members = newMembers(c, nodes, config.allows)
 	return c, nil
 }
 
@@ -117,6 +120,9 @@ func (c *Client) Lookup(ctx context.Context, query Query) ([]*Instance, error) {
 			for i := range instances {
 				instances[i] = result.Instances[i].decode(result.Header.RegistryTime)
 			}
+			if query.PassingOnly {
+				return filter(instances, isPassing), nil
+			}
 			return trafficRule(instances), nil
 		}
 		if !err.Transient() {
@@ -128,7 +134,7 @@ func (c *Client) Lookup(ctx context.Context, query Query) ([]*Instance, error) {
 	}
 }
 
-// Close drains and deregisters all instances, and then closes all views.
+// Close drains and deregisters all instances, and then closes all views. It reports a panic as [Registration.Close] does.
 func (c *Client) Close() (err error) {
 	c.mu.Lock()
 	registrations := c.registrations
@@ -138,9 +144,9 @@ func (c *Client) Close() (err error) {
 		<-c.ctx.Done() // another call is closing the client
 		return nil
 	}
-	results := make(chan error)
+	results, crash := make(chan error), panicReason()
 	for registration := range registrations {
-		go func() { results <- registration.Close(c.ctx) }()
+		go func() { results <- registration.close(c.ctx, crash) }()
 	}
 	for range registrations {
 		err = errors.Join(err, <-results)
@@ -162,11 +168,12 @@ func (c *Client) checkQuery(query Query) error {
 	if c.ctx.Err() != nil {
 		return ErrClosed
 	}
-	return errors.Join(checkName("Service", query.Service, 1, 255), checkName("Zone", query.Zone, 0, 64))
+	return errors.Join(checkService(query.Service), checkName("Zone", query.Zone, 0, 64))
 }
 
 func (c *Client) path(service string) string {
-	return "/v1/namespaces/" + segment(c.namespace) + "/services/" + segment(service) + "/instances"
+	namespace, name := splitService(service, c.namespace)
+	return "/v1/namespaces/" + segment(namespace) + "/services/" + segment(name) + "/instances"
 }
 
 func segment(name string) string {
@@ -176,19 +183,23 @@ func segment(name string) string {
 	return url.QueryEscape(name)
 }
 
-func (c Config) parseNodes(urls string) (nodes []string, err error) {
+func (c Config) parseNodes(urls string) (nodes []*node, err error) {
 	const expected = "the HTTP URLs of the nodes, such as https://registry-1:7501"
-	for _, text := range strings.Fields(strings.ReplaceAll(urls, ",", " ")) {
+	for text := range strings.FieldsSeq(strings.ReplaceAll(urls, ",", " ")) {
 		u, err := parseURL("URLs", text)
 		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.User != nil || u.RawQuery != "" {
 			return nil, check(false, "URLs", text, expected)
 		}
-		loopback := u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback()
-		if u.Scheme == "http" && (c.CAFile+c.CertFile != "" || c.Token+c.TokenFile != "" && !loopback) {
+		if !c.allows(u) {
 			return nil, check(false, "URLs", text, "https with a token, CA or key")
 		}
-		nodes = append(nodes, strings.TrimRight(text, "/"))
+		nodes = append(nodes, &node{url: strings.TrimRight(text, "/"), parsed: u})
 	}
-	rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
 	return nodes, check(len(nodes) > 0, "URLs", urls, expected)
+}
+
+// allows reports whether the credentials may be sent to a URL.
+func (c Config) allows(u *url.URL) bool {
+	loopback := u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback()
+	return u.Scheme == "https" || c.CAFile+c.CertFile == "" && (c.Token+c.TokenFile == "" || loopback)
 }

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode/utf8"
 )
 
 const maxFileBytes = 4 << 20 // all public root CAs together take about 250 KB
@@ -51,7 +52,7 @@ func reloading[T any](logger *slog.Logger, load func() (T, error), paths ...stri
 	}, err
 }
 
-// readText returns ASCII text without indentation and blank lines. Dropping the other bytes also decodes UTF-16.
+// readText returns the ASCII characters of a UTF-8 file, without indentation and blank lines.
 func readText(field, path string) (content []byte, err error) {
 	if path == "" {
 		return nil, nil
@@ -65,6 +66,9 @@ func readText(field, path string) (content []byte, err error) {
 		return nil, fmt.Errorf("registry: %s: a token or PEM text (expected: the path of a file)", field)
 	} else if err != nil {
 		return nil, fmt.Errorf("registry: %s: %w", field, err)
+	}
+	if !utf8.Valid(content) || slices.Contains(content, 0) { // UTF-16 without a byte order mark has zero bytes
+		return nil, fmt.Errorf("registry: %s: %s is not UTF-8 (expected: a file saved as UTF-8)", field, path)
 	}
 	return lineBreak.ReplaceAll(notASCII.ReplaceAll(append([]byte("\n"), content...), nil), []byte("\n")), nil
 }

@@ -1,3 +1,3 @@
 module serviceregistry.io/registry
 
-go 1.22
+go 1.27

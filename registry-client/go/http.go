@@ -13,8 +13,8 @@ import (
 const maxAttempts = 3
 
 // Transport returns a RoundTripper that sends requests for the host SERVICE, as in http://payments/charge, to a chosen
-// instance, and reports the results. Other requests pass unchanged. A nil base means [http.DefaultTransport] with a
-// connect timeout of two seconds, which leaves time to fail over from a dead host.
+// instance, and reports the results. The host has no namespace, and other requests pass unchanged. A nil base means
+// [http.DefaultTransport] with a connect timeout of two seconds, which leaves time to fail over from a dead host.
 //
 // A request waits up to ten seconds for the first snapshot. If no connection was made, up to two other instances are
 // tried, provided that the body is unread or the request has GetBody. This includes the requests of a reverse proxy.

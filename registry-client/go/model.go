@@ -70,7 +70,7 @@ type Endpoint struct {
 
 // Spec describes an instance to register. Service and URI are required.
 type Spec struct {
-	Service   string
+	Service   string // SERVICE or NAMESPACE/SERVICE
 	URI       string // the address at which callers reach the instance
 	ID        string // default: the host and port of URI
 	Status    Status // default: StatusUp
@@ -81,6 +81,9 @@ type Spec struct {
 	Endpoints []Endpoint    // further addresses
 	TTL       time.Duration // default: 15 s
 	Warmup    time.Duration // the time over which callers raise the instance's share of calls to its full weight
+
+	// ExclusiveTags are the tags that the instance claims. The registry gives each to one passing instance at a time.
+	ExclusiveTags []string
 }
 
 // Instance is a registered instance. It is shared between callers, and must not be modified.
@@ -97,7 +100,9 @@ type Instance struct {
 	Metadata  map[string]string
 	LeaseID   uint64
 
-	withdrawn   bool // taken out of rotation on purpose
+	claims      []string // it holds those that are among its tags
+	retained    bool     // held, and healthy if no instance is live
+	withdrawn   bool     // taken out of rotation on purpose
 	ttl, warmup time.Duration
 	warmupStart time.Time
 }
@@ -105,8 +110,9 @@ type Instance struct {
 type object = map[string]any
 
 var (
-	namePattern = regexp.MustCompile(`^[\w.-]*$`)
-	wordPattern = regexp.MustCompile(`^[!-~]+$`)
+	namePattern  = regexp.MustCompile(`^[\w.-]*$`)
+	claimPattern = regexp.MustCompile(`^[a-z0-9_-]{1,63}$`)
+	wordPattern  = regexp.MustCompile(`^[!-~]+$`)
 )
 
 func check(valid bool, field string, value any, expected string) error {
@@ -119,6 +125,19 @@ func check(valid bool, field string, value any, expected string) error {
 func checkName(field, value string, shortest, longest int) error {
 	valid := namePattern.MatchString(value) && len(value) >= shortest && len(value) <= longest
 	return check(valid, field, value, fmt.Sprintf("%d to %d characters of A-Z a-z 0-9 . _ -", shortest, longest))
+}
+
+// splitService returns the namespace and the name of SERVICE or NAMESPACE/SERVICE.
+func splitService(service, defaultNamespace string) (namespace, name string) {
+	if namespace, name, qualified := strings.Cut(service, "/"); qualified {
+		return namespace, name
+	}
+	return defaultNamespace, service
+}
+
+func checkService(service string) error {
+	namespace, name := splitService(service, "default")
+	return errors.Join(checkName("Service", namespace, 1, 255), checkName("Service", name, 1, 255))
 }
 
 func checkWord(field, value string, longest int) error {
@@ -147,7 +166,7 @@ func (s Spec) normalized() (Spec, error) {
 	s.Metadata, s.Tags, s.Endpoints = metadata, append([]string{}, s.Tags...), slices.Clone(s.Endpoints)
 	statuses := []Status{StatusStarting, StatusUp, StatusDown, StatusOutOfService, StatusDraining}
 	errs := []error{
-		checkName("Service", s.Service, 1, 255),
+		checkService(s.Service),
 		check(!net.ParseIP(u.Hostname()).IsUnspecified(), "URI", s.URI, "an address that callers can reach"),
 		checkWord("ID", s.ID, 255),
 		check(slices.Contains(statuses, s.Status), "Status", s.Status, fmt.Sprint("one of ", statuses)),
@@ -160,6 +179,10 @@ func (s Spec) normalized() (Spec, error) {
 	}
 	for _, tag := range s.Tags {
 		errs = append(errs, checkWord("Tags", tag, 128))
+	}
+	s.ExclusiveTags = slices.Clone(s.ExclusiveTags)
+	for i, tag := range s.ExclusiveTags {
+		errs = append(errs, check(i < 8 && claimPattern.MatchString(tag), "ExclusiveTags", tag, "up to 8 words of a-z 0-9 _ -"))
 	}
 	for _, endpoint := range s.Endpoints {
 		_, err := parseURL("Endpoints", endpoint.URI)
@@ -174,7 +197,7 @@ func (s Spec) normalized() (Spec, error) {
 }
 
 func (s Spec) encode() object {
-	return object{
+	fields := object{
 		"key":       object{"instance_id": s.ID},
 		"endpoints": append([]Endpoint{{URI: s.URI}}, s.Endpoints...),
 		"status":    "REPORTED_STATUS_" + s.Status,
@@ -184,6 +207,10 @@ func (s Spec) encode() object {
 		"metadata":  s.Metadata,
 		"lease":     object{"ttl_millis": s.TTL.Milliseconds()},
 	}
+	if len(s.ExclusiveTags) > 0 {
+		fields["exclusive_tags"] = s.ExclusiveTags
+	}
+	return fields
 }
 
 // millis is a number of milliseconds, which JSON has as a string or a number.
@@ -202,13 +229,18 @@ type wireHeader struct {
 	FoundingID   string `json:"founding_id"`
 	NodeID       string `json:"node_id"`
 	Revision     uint64 `json:",string"`
+	LogIndex     uint64 `json:"log_index,string"`
 	RegistryTime millis `json:"registry_time_millis"`
 	Age          millis `json:"age_millis"`
 }
 
+func (h *wireHeader) cluster() string { return h.ClusterID + "@" + h.FoundingID }
+
 type wireKey struct {
 	ID string `json:"instance_id"`
 }
+
+type wireCheckStatus struct{ Status string }
 
 type wireInstance struct {
 	Spec struct {
@@ -218,6 +250,8 @@ type wireInstance struct {
 		Weight       int
 		Tags         []string
 		Metadata     map[string]string
+		Claims       []string `json:"exclusive_tags"`
+		Checks       []wireCheckStatus
 		Lease        struct {
 			TTL millis `json:"ttl_millis"`
 		}
@@ -239,11 +273,14 @@ func (w *wireInstance) decode(registryTime millis) *Instance {
 		ID: w.Spec.Key.ID, Endpoints: w.Spec.Endpoints, LeaseID: w.LeaseID,
 		Status: Status(strings.TrimPrefix(w.Status, "EFFECTIVE_STATUS_")), Healthy: w.Healthy, Held: w.Held,
 		Weight: w.Spec.Weight, Zone: w.Spec.Zone, Tags: w.Spec.Tags, Metadata: w.Spec.Metadata,
+		claims:      w.Spec.Claims,
 		withdrawn:   w.Override != nil || reported == StatusStarting || reported == StatusDraining || reported == StatusOutOfService,
 		ttl:         w.Spec.Lease.TTL.duration(),
 		warmup:      w.Warmup.Duration.duration(),
 		warmupStart: time.Now().Add(-max(0, max(w.ModifiedAt, registryTime)-w.Warmup.StartedAt).duration()),
 	}
+	instance.retained = w.Held && reported == StatusUp && w.Override == nil &&
+		!slices.Contains(w.Spec.Checks, wireCheckStatus{"CHECK_STATUS_CRITICAL"})
 	if len(instance.Endpoints) > 0 {
 		instance.URI = instance.Endpoints[0].URI
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"net/url"
 	"strings"
 	"time"
 )
@@ -17,6 +18,7 @@ const (
 	maxCloseTime     = 5 * time.Second
 	maxStoppingDelay = time.Second
 	reclaimInterval  = 5 * time.Second
+	maxReasonLength  = 255
 )
 
 // State is the state of a registration.
@@ -54,6 +56,7 @@ type Registration struct {
 	updates     int
 	drainedAt   time.Time
 	closing     bool
+	crash       string // its reason
 	closeErr    error
 
 	// Only the goroutine uses the remaining fields.
@@ -86,7 +89,8 @@ func (c *Client) Register(spec Spec) (*Registration, error) {
 	r.retry.minTimeout = min(minTimeout, max(500*time.Millisecond, spec.TTL*2/15))
 	r.retry.maxDelay = min(maxDelay, spec.TTL/6)
 	c.registrations[r] = true
-	c.adoptService(spec.Service)
+	_, name := splitService(spec.Service, c.namespace)
+	c.adoptService(name)
 	go func() {
 		defer cancel()
 		r.run(ctx)
@@ -144,9 +148,22 @@ func (r *Registration) Drain(ctx context.Context) {
 }
 
 // Close drains the instance, and deregisters it. If that fails for five seconds, or ctx ends, the lease is left to expire.
-func (r *Registration) Close(ctx context.Context) error {
-	r.Drain(ctx)
-	r.mu.change(func() { r.closing = true })
+// If it is deferred and runs because of a panic, it reports a crash.
+func (r *Registration) Close(ctx context.Context) error { return r.close(ctx, panicReason()) }
+
+// CloseAsCrashed deregisters the instance at once, as a loss. The history of its service shows the reason.
+func (r *Registration) CloseAsCrashed(ctx context.Context, reason string) error {
+	if err := check(reason != "", "reason", reason, `a text such as "the disk is full"`); err != nil {
+		return err
+	}
+	return r.close(ctx, reason)
+}
+
+func (r *Registration) close(ctx context.Context, crash string) error {
+	if crash == "" {
+		r.Drain(ctx)
+	}
+	r.mu.change(func() { r.closing, r.crash = true, cmp.Or(r.crash, fmt.Sprintf("%.*s", maxReasonLength, crash)) })
 	ctx, cancel := context.WithTimeout(ctx, maxCloseTime)
 	defer cancel()
 	context.AfterFunc(ctx, r.abandon)
@@ -355,11 +372,25 @@ func (r *Registration) sendUpdate(ctx context.Context) *Error {
 }
 
 func (r *Registration) deregister(ctx context.Context) *Error {
-	_, err := r.retry.request(ctx, "DELETE", fmt.Sprint(r.path, "?lease_id=", r.leaseID), nil)
-	if err == nil {
-		r.succeeded(StateClosed)
+	r.mu.Lock()
+	path, query := fmt.Sprint(r.path, "?lease_id=", r.leaseID), ""
+	if r.crash != "" {
+		query = "&crashed=true&reason=" + url.QueryEscape(strings.ToValidUTF8(r.crash, "?"))
 	}
-	return err
+	r.mu.Unlock()
+	result, err := r.retry.request(ctx, "DELETE", path+query, nil)
+	if query != "" && err != nil && err.Reason == "INVALID_FIELD" { // a node of release 1.3 rejects the parameters
+		result, err = r.retry.request(ctx, "DELETE", path, nil)
+	}
+	if err != nil {
+		return err
+	}
+	if query != "" && !result.ReasonRecorded {
+		r.retry.logger.Warn("the instance has crashed, but a cluster before release 2.0 records a planned stop")
+		r.retry.client.logs.flush() // the process is about to end
+	}
+	r.succeeded(StateClosed)
+	return nil
 }
 
 func (r *Registration) requestID() object {

@@ -2,6 +2,7 @@ package registry
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -31,7 +32,8 @@ type retry struct {
 	client                                    *Client
 	logger                                    *slog.Logger
 	route                                     *route // of the latest attempt
-	node, failures                            int
+	node, onlyNode                            *node  // of the latest attempt; of all attempts, if it is set
+	failures                                  int
 	timeout, minTimeout, maxTimeout, maxDelay time.Duration
 	failingSince, warnedAt                    time.Time
 	allNodesFailed                            bool // as of the last failure
@@ -39,11 +41,13 @@ type retry struct {
 
 // response has the fields that the library uses from all unary responses.
 type response struct {
-	Header    *wireHeader
-	LeaseID   uint64 `json:"lease_id,string"`
-	Renewals  [1]struct{ Status string }
-	Instance  wireInstance
-	Instances []wireInstance
+	Header         *wireHeader
+	ReasonRecorded bool   `json:"reason_recorded"`
+	LeaseID        uint64 `json:"lease_id,string"`
+	Renewals       [1]struct{ Status string }
+	Instance       wireInstance
+	Instances      []wireInstance
+	Members        []wireMember
 }
 
 func (c *Client) newRetry(task, name string) *retry {
@@ -55,21 +59,20 @@ func (c *Client) newRetry(task, name string) *retry {
 
 // attempt calls try with the next node, and a timer that cancels the attempt.
 func (r *retry) attempt(ctx context.Context, try func(context.Context, string, *time.Timer) error) *Error {
-	r.node = (r.node + 1) % len(r.client.nodes)
 	if r.failures == 0 {
-		r.node = int(r.client.preferred.Load())
+		r.node = nil
 	}
+	r.node = cmp.Or(r.onlyNode, r.client.members.next(r.node))
 	r.timeout = min(r.timeout, r.maxTimeout)
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	timer := time.AfterFunc(r.timeout, func() { cancel(errTimeout) })
 	defer timer.Stop()
-	r.route = &route{order: &r.client.orders[r.node]}
-	err := try(r.route.attach(ctx), r.client.nodes[r.node], timer)
-	var failure *Error
+	r.route = &route{order: &r.node.order}
+	err := try(r.route.attach(ctx), r.node.url, timer)
 	if err == nil {
 		return nil
-	} else if errors.As(err, &failure) {
+	} else if failure, ok := errors.AsType[*Error](err); ok {
 		if failure.Status == http.StatusUnauthorized || failure.Status == http.StatusForbidden {
 			r.client.transport.CloseIdleConnections() // only a new connection presents a replaced certificate
 		}
@@ -81,7 +84,7 @@ func (r *retry) attempt(ctx context.Context, try func(context.Context, string, *
 	} else if strings.Contains(err.Error(), "malformed HTTP") { // net/http exports no type for it
 		err = errors.New("no HTTP/1.1 response (expected: the HTTP port of a node, not its gRPC port)")
 	}
-	return &Error{Reason: "UNREACHABLE", Detail: r.client.nodes[r.node] + ": " + err.Error(), cause: err}
+	return &Error{Reason: "UNREACHABLE", Detail: r.node.url + ": " + err.Error(), cause: err}
 }
 
 // request makes one attempt of a unary call.
@@ -108,8 +111,9 @@ func (r *retry) request(ctx context.Context, method, path string, body object) (
 
 func (r *retry) succeeded() {
 	r.client.outage.end()
+	r.client.members.onResponse()
 	if r.failures > 0 {
-		r.client.preferred.Store(int32(r.node))
+		r.client.members.prefer(r.node)
 	}
 	if !r.warnedAt.IsZero() {
 		r.logger.Info("requests to the registry have recovered")
@@ -126,8 +130,11 @@ func (r *retry) failed(err *Error) time.Duration {
 		r.logger.Warn("requests to the registry are failing, and are being retried", "error", err)
 		r.warnedAt = time.Now()
 	}
-	nodes := len(r.client.nodes)
+	nodes := len(r.client.members.inUse())
 	nodeFailed := err.Transient() && err.Status != http.StatusTooManyRequests
+	if nodeFailed {
+		r.client.members.onFailure()
+	}
 	if nodeFailed && r.route != nil {
 		r.route.failed()
 	}

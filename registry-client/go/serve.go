@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -18,7 +19,7 @@ var maxShutdownTime = 30 * time.Second
 //
 // When ctx ends, it drains the instance, waits up to 30 seconds for open requests, deregisters, and returns nil. Like
 // [http.Server.Shutdown], it leaves hijacked connections, such as WebSockets, to their handlers. It stops with an error if
-// the server fails, or if spec is invalid.
+// spec is invalid, or if the server fails. Such a failure, or a panic of the server outside a handler, is reported as a crash.
 func (c *Client) Serve(ctx context.Context, server *http.Server, spec Spec) error {
 	scheme, serve := "http", server.Serve
 	if server.TLSConfig != nil {
@@ -34,7 +35,17 @@ func (c *Client) Serve(ctx context.Context, server *http.Server, spec Spec) erro
 		return err
 	}
 	accepting, failed := make(chan struct{}), make(chan error, 1)
-	go func() { failed <- serve(notifyingListener{listener, sync.OnceFunc(func() { close(accepting) })}) }()
+	var registered atomic.Pointer[Registration]
+	returned := make(chan struct{})
+	go func() {
+		defer func() {
+			if crash, registration := panicReason(), registered.Load(); crash != "" && registration != nil {
+				_ = registration.close(c.ctx, crash) // after a failure, the lease expires
+			}
+		}()
+		failed <- serve(notifyingListener{listener, sync.OnceFunc(func() { close(accepting) })})
+		close(returned)
+	}()
 	select {
 	case <-accepting:
 	case err := <-failed:
@@ -44,9 +55,13 @@ func (c *Client) Serve(ctx context.Context, server *http.Server, spec Spec) erro
 	if err != nil {
 		return errors.Join(err, server.Close())
 	}
+	registered.Store(registration)
 	select {
 	case <-ctx.Done():
 	case err = <-failed:
+		if !errors.Is(err, http.ErrServerClosed) {
+			_ = registration.close(c.ctx, err.Error()) // Close below returns the same error
+		}
 	case <-registration.finished:
 		_, _, err = registration.State()
 	}
@@ -58,6 +73,7 @@ func (c *Client) Serve(ctx context.Context, server *http.Server, spec Spec) erro
 		logger.Warn("closing the connections that are still in use", "error", shutdownErr)
 	}
 	err = errors.Join(err, server.Close())
+	<-returned // a panic of the server must end the process before the caller can exit
 	if closeErr := registration.Close(ctx); closeErr != nil {
 		logger.Warn("the deregistration failed", "error", closeErr)
 	}

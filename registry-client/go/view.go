@@ -31,6 +31,7 @@ type View struct {
 	synced, live, closed bool // written only by the goroutine
 	err                  *Error
 	updated              time.Time
+	elsewhere            string // a hint, if the service has been missing since the snapshot and other namespaces have it
 
 	// Only the goroutine uses the remaining fields.
 	retry           *retry
@@ -43,11 +44,12 @@ func (c *Client) View(query Query) (*View, error) {
 	if err := c.checkQuery(query); err != nil {
 		return nil, err
 	}
-	values := url.Values{"namespace": {c.namespace}, "services": {query.Service}, "filter": {"all"}, "selector": {query.Selector}}
+	namespace, name := splitService(query.Service, c.namespace)
+	values := url.Values{"namespace": {namespace}, "services": {name}, "filter": {"all"}, "selector": {query.Selector}}
 	ctx, cancel := context.WithCancel(c.ctx)
 	v := &View{
-		service: query.Service, path: "/v1/watch?" + values.Encode(), cancel: cancel, balancer: balancer{zone: query.Zone},
-		retry: c.newRetry("view", query.Service), replica: replica{instances: map[string]*Instance{}},
+		service: name, path: "/v1/watch?" + values.Encode(), cancel: cancel, balancer: balancer{zone: query.Zone},
+		retry: c.newRetry("view", query.Service), replica: replica{query: query, instances: map[string]*Instance{}},
 	}
 	go v.run(ctx)
 	return v, nil
@@ -96,10 +98,12 @@ func (v *View) Choose(exclude ...string) (Choice, error) {
 	cause := fmt.Errorf("known statuses: %v, %d excluded", statuses, len(exclude))
 	if !v.synced {
 		cause = cmp.Or(v.err.orNil(), errors.New("the registry has not responded yet"))
+	} else if len(statuses) == 0 && v.replica.query.PassingOnly {
+		cause = errors.New("none is passing" + v.elsewhere)
 	} else if len(statuses) == 0 {
-		cause = errors.New("none is registered or matches")
+		cause = errors.New("none is registered or matches" + v.elsewhere)
 	}
-	return Choice{}, fmt.Errorf("%w: %s: %w", ErrNoInstance, v.service, cause)
+	return Choice{}, fmt.Errorf("%w: %s: %w", ErrNoInstance, v.replica.query.Service, cause)
 }
 
 // Close stops the updates. The view keeps its last instances.
@@ -181,6 +185,11 @@ func (v *View) handle(e event, opened time.Time) error {
 		return nil
 	}
 	v.retry.client.outage.end() // even if the data is stale
+	if e.kind != "bookmark" {
+		v.mu.Lock()
+		v.elsewhere = message.elsewhere()
+		v.mu.Unlock()
+	}
 	if v.replica.expire() || e.kind != "bookmark" {
 		v.balancer.replace(v.replica.sorted())
 	}

@@ -50,10 +50,27 @@ type watchMessage struct {
 		Key      wireKey
 		Instance *wireInstance
 	}
+	Services [1]struct {
+		Service         string
+		OtherNamespaces []string `json:"other_namespaces"`
+	}
+}
+
+// elsewhere names the services that have the name of a missing one.
+func (m *watchMessage) elsewhere() string {
+	var names []string
+	for _, namespace := range m.Services[0].OtherNamespaces {
+		names = append(names, namespace+"/"+m.Services[0].Service)
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return "; a service of that name exists in another namespace: " + strings.Join(names, ", ")
 }
 
 // replica has the instances of a service at one position of a watch. Only the view's goroutine uses it.
 type replica struct {
+	query             Query // never changes
 	position, cluster string
 	revision          uint64
 	instances         map[string]*Instance
@@ -95,7 +112,9 @@ func (r *replica) expire() (dropped bool) {
 func (r *replica) sorted() []*Instance {
 	instances := make([]*Instance, 0, len(r.instances))
 	for _, each := range r.instances {
-		instances = append(instances, each)
+		if !r.query.PassingOnly || isPassing(each) {
+			instances = append(instances, each)
+		}
 	}
 	slices.SortFunc(instances, func(x, y *Instance) int { return cmp.Compare(x.ID, y.ID) })
 	return instances
@@ -108,11 +127,16 @@ func (r *replica) applySnapshot(header wireHeader) {
 			current[each.Spec.Key.ID] = each.decode(header.RegistryTime)
 		}
 	}
-	cluster := header.ClusterID + "@" + header.FoundingID
+	cluster := header.cluster()
 	dataLost := cluster != r.cluster || header.Revision < r.revision
 	for id, each := range r.instances {
-		if deadline, ok := r.retained[id]; current[id] == nil && (ok || dataLost) {
-			current[id], retained[id] = each, cmp.Or(deadline, time.Now().Add(cmp.Or(each.ttl, retentionWithoutTTL)))
+		if deadline, ok := r.retained[id]; current[id] == nil && (ok || dataLost) && !r.query.PassingOnly {
+			// Another instance may get its exclusive tags, and a selector may have matched one of them.
+			former := *each
+			former.Tags = filter(each.Tags, func(tag string) bool { return !slices.Contains(each.claims, tag) })
+			if len(former.Tags) == len(each.Tags) || strings.TrimSpace(r.query.Selector) == "" {
+				current[id], retained[id] = &former, cmp.Or(deadline, time.Now().Add(cmp.Or(each.ttl, retentionWithoutTTL)))
+			}
 		}
 	}
 	r.instances, r.retained, r.cluster, r.revision = current, retained, cluster, header.Revision

@@ -46,6 +46,8 @@ export interface InstanceSpec extends InstanceUpdate {
   id?: string;
   zone?: string;
   tags?: readonly string[];
+  /** The tags that the instance claims. The registry gives each to one passing instance at a time. */
+  exclusiveTags?: readonly string[];
   /** Further addresses, by name. */
   endpoints?: Readonly<Record<string, string>>;
   /** Default: 15,000. */
@@ -82,7 +84,10 @@ export class RegistryError extends Error {
   readonly transient: boolean;
 }
 
-/** A client of one namespace. Its registrations and views keep the process alive. Invalid arguments cause a `TypeError`. */
+/**
+ * A client of the registry. Its registrations and views keep the process alive. Invalid arguments cause a `TypeError`. A service is in
+ * the client's namespace, unless it is named as `NAMESPACE/SERVICE`.
+ */
 export class Client {
   constructor(options?: ClientOptions);
   /** Starts to keep an instance registered. */
@@ -93,10 +98,10 @@ export class Client {
    * The workers of PM2 or `node:cluster` share one registration, which only the last one drains.
    */
   serve(server: Server | Http2Server | Http2SecureServer, spec: ServerSpec, options?: Abortable): Promise<void>;
-  /** Starts to watch a service. Choices prefer `zone`. */
-  view(service: string, options?: {selector?: string; zone?: string}): View;
+  /** Starts to watch a service. Choices prefer `zone`. With `passingOnly`, it has only the instances whose status is `UP`. */
+  view(service: string, options?: {selector?: string; zone?: string; passingOnly?: boolean}): View;
   /** Returns the instances that should get traffic. Needs a quorum, unlike a view. Fails after ten seconds. */
-  lookup(service: string, options?: {selector?: string} & Abortable): Promise<Instance[]>;
+  lookup(service: string, options?: {selector?: string; passingOnly?: boolean} & Abortable): Promise<Instance[]>;
   /** Drains and deregisters all instances, and then closes all views. */
   close(): Promise<void>;
 }
@@ -114,8 +119,13 @@ export interface Registration extends EventEmitter<{change: [state: Registration
   update(changes: InstanceUpdate, options?: Abortable): Promise<void>;
   /** Sets the status `DRAINING`, and waits until callers have had time to notice: two to five seconds. */
   drain(): Promise<void>;
-  /** Drains the instance, and deregisters it. If that fails for five seconds, the lease is left to expire. */
+  /**
+   * Drains the instance, and deregisters it. If that fails for five seconds, the lease is left to expire. It reports a crash if a
+   * handler of `uncaughtException` calls it, or if `process.exitCode` is that of a failure.
+   */
   close(): Promise<void>;
+  /** Deregisters the instance at once, as a loss. The history of its service shows the reason. */
+  closeAsCrashed(reason: string): Promise<void>;
 }
 
 /** The instance for one call. Report the result, so that failing instances are ejected. */

@@ -5,18 +5,18 @@
 jvm_bin=${BASH_SOURCE[0]%/*}
 flags=()
 
-# Sets java, java_home and java_release, such as 17. The release is 0 if java is a wrapper script outside of a JDK.
+# Sets java, java_home and java_release, such as 25. The release is 0 if java is a wrapper script outside of a JDK.
 find_java() {
   local line
   if [ -n "${JAVA_HOME:-}" ]; then
     java=$JAVA_HOME/bin/java
     [ -x "$java" ] || die "JAVA_HOME has no bin/java: $JAVA_HOME"
   else
-    hash java 2>/dev/null || die "no java: install a JRE of release 17 or later, or set JAVA_HOME"
+    hash java 2>/dev/null || die "no java: install a JRE of release 25 or later, or set JAVA_HOME"
     java=$(command -v java)
     # On macOS this is a stub that exists even without a JDK, and hides the release of the JDK that it starts.
     if [[ $java == /usr/bin/java && -x /usr/libexec/java_home ]]; then
-      java=$(/usr/libexec/java_home)/bin/java || die "no java: install a JRE of release 17 or later, or set JAVA_HOME"
+      java=$(/usr/libexec/java_home)/bin/java || die "no java: install a JRE of release 25 or later, or set JAVA_HOME"
     fi
   fi
   java_home=$(readlink -f "$java" 2>/dev/null) || java_home=$java
@@ -26,6 +26,7 @@ find_java() {
   while read -r line; do
     [[ ! $line =~ ^JAVA_VERSION=\"([0-9]+) ]] || java_release=${BASH_REMATCH[1]}
   done <"$java_home/release"
+  ((java_release == 0 || java_release >= 25)) || die "$java is Java $java_release: install a JRE of release 25 or later, or set JAVA_HOME"
 }
 
 # list_jars DIRECTORY: sets jars and class_path. An archive requires the same order at every start, which 'lib/*' does not give.
@@ -66,7 +67,7 @@ default() {
 
 # internal_default Diagnostic|Experimental FLAG: a default for tested releases only. A later JVM may drop the flag, and not start with it.
 internal_default() {
-  if ((java_release >= 17 && java_release <= 25)); then
+  if ((java_release == 25)); then
     flags+=("-XX:+Unlock$1VMOptions")
     default "$2"
   fi
@@ -105,7 +106,7 @@ readonly SETS_FREE_RATIO='-Xm(in|ax)f|-XX:M(in|ax)HeapFreeRatio'
 readonly SETS_COLLECTOR='-XX:[+-]Use(G1|Serial|Parallel|Z|Shenandoah|Epsilon)GC'
 readonly SETS_COMPILER='-Xint|-XX:[+-]?(TieredStopAtLevel|TieredCompilation|CompilationMode)'
 readonly SETS_ARCHIVE='-Xshare|-XX:[+-]?(SharedArchiveFile|ArchiveClassesAtExit|AutoCreateSharedArchive|AOT(Cache|Mode|Configuration))'
-# These install a hook that sees each class as it is loaded. Java 17 can crash if it passes an archived class to that hook.
+# These install a hook that sees each class as it is loaded. Archived classes are already loaded and linked.
 readonly TRANSFORMS_CLASSES='-XX:(StartFlightRecording|FlightRecorderOptions)|-javaagent|-agent(lib|path)'
 
 common_flags() {
@@ -115,11 +116,9 @@ common_flags() {
   default -XX:-UsePerfData
   # Netty's allocator events would load the Flight Recorder at every start.
   default -Dio.netty.jfr.enabled=false
-  # Java 24 and later warn at every start unless Netty may use both. On Java 17 the flag would only slow down the start.
-  if ((java_release == 0 || java_release >= 22)); then
-    flags+=(--enable-native-access=ALL-UNNAMED)
-    default -Dsun.misc.unsafe.memory.access=allow
-  fi
+  # Java warns at every start unless Netty may use both.
+  flags+=(--enable-native-access=ALL-UNNAMED)
+  default -Dsun.misc.unsafe.memory.access=allow
 }
 
 # Caps the pools that the JVM and the libraries size by the number of processors. The class PoolSizes caps the node's own.
@@ -206,7 +205,7 @@ node_environment() {
   export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
 }
 
-# Sets flags for registryctl, including the agent: short runs and a small heap need neither C2 nor a concurrent collector.
+# registryctl_flags [ARGUMENT...]: sets flags for registryctl. Short runs and a small heap need neither C2 nor a concurrent collector.
 registryctl_flags() {
   common_flags
   user_sets "$SETS_INITIAL_HEAP" || flags+=(-Xms16m)
@@ -214,6 +213,9 @@ registryctl_flags() {
   # Both pools would grow with the number of processors.
   default -XX:CICompilerCount=2 -Djava.util.concurrent.ForkJoinPool.common.parallelism=8
   user_sets "$SETS_COMPILER" || flags+=(-XX:TieredStopAtLevel=1)
+  # With the usual thresholds, a call spends nearly a third of its CPU time on compiling code that will not run again.
+  # A command that keeps working would stay interpreted for hours. An operand with such a name only forfeits the saving.
+  [[ " $* " =~ \ (agent|kubernetes|template|top|watch)\  ]] || default -XX:CompileThresholdScaling=10
 }
 
 # describe_files FILE...: prints the name, size and modification time of each file that exists, by GNU or BSD stat.
@@ -260,16 +262,12 @@ use_archive() {
     ("$jvm_bin/class-archive" --background "$1" "$java" </dev/null >/dev/null 2>&1 &)
     return 0
   fi
-  if ((java_release >= 25)); then
-    flags+=(-XX:AOTCache="$archive")
-    # Java 25 would run cached machine code even on a CPU that lacks the instructions of the machine that built the image.
-    internal_default Diagnostic -XX:-AOTAdapterCaching
-    user_sets '-Xlog:.*aot' || flags+=('-Xlog:aot*=off')
-  else
-    flags+=(-XX:SharedArchiveFile="$archive")
-  fi
+  if [ "$1" = node ]; then flags+=(-XX:AOTCache="$archive"); else flags+=(-XX:SharedArchiveFile="$archive"); fi
+  # Java 25 would run cached machine code even on a CPU that lacks the instructions of the machine that built the image.
+  internal_default Diagnostic -XX:-AOTAdapterCaching
   # Mapped at its own address, the archive needs no relocation: its pages stay clean, and the processes of a machine share them.
   internal_default Diagnostic -XX:ArchiveRelocationMode=0
   # Some of the user's options, such as ZGC, rule the archive out. The JVM would report that on standard output.
+  user_sets '-Xlog:.*aot' || flags+=('-Xlog:aot*=off')
   user_sets '-Xlog:.*cds' || flags+=('-Xlog:cds*=off')
 }

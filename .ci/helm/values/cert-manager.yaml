@@ -5,7 +5,7 @@ accessControl: { operatorsSecret: operators }
 serviceMonitor: { enabled: true, tokenSecret: prometheus }
 readReplicas: { count: 1 }
 bridge: { enabled: true, tokenSecret: bridge }
-backup: { enabled: true, interval: 1s }
+backup: { size: 10Gi, interval: 1s }
 config:
   kv: { enabled: true }
   dns: { enabled: true }

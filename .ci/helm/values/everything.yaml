@@ -25,7 +25,7 @@ tls:
     ipAddresses: [192.0.2.1]
 accessControl: { enabled: true, operatorsSecret: operators }
 storage: { size: 2048Mi, storageClass: fast }
-backup: { enabled: true, storageClass: slow }
+backup: { size: 10Gi, storageClass: slow }
 podAntiAffinity: preferred
 zoneSpread: DoNotSchedule
 nodeAffinity:

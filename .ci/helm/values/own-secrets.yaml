@@ -5,7 +5,7 @@ tls:
   secretNames: [a, b, c, d, "5"]
   secretKeys: { cert: tls.crt, key: tls.key, ca: ca.crt }
 accessControl: { enabled: true, operatorsSecret: operators }
-backup: { enabled: true, existingClaim: backups }
+backup: { existingClaim: backups }
 podAntiAffinity: none
 podDisruptionBudget: { enabled: false }
 networkPolicy: { enabled: false }

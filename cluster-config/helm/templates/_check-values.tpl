@@ -37,8 +37,8 @@
   {{- if and (.readReplicas).tlsSecret (or .tls.certManager.enabled (not (include "registry.hasTls" $))) }}
     {{- fail "readReplicas.tlsSecret: has no effect with cert-manager, or if TLS is off" }}
   {{- end }}
-  {{- if and .backup.existingClaim (not .backup.enabled) }}
-    {{- fail "backup.existingClaim: has no effect unless backup.enabled is true" }}
+  {{- if and .backup.storageClass (not .backup.size) }}
+    {{- fail "backup.storageClass: has no effect without backup.size" }}
   {{- end }}
   {{- if and .bridge.enabled .bridge.istioDomain (not .bridge.allowCidrs) }}
     {{- fail "bridge.istioDomain: also requires bridge.allowCidrs" }}
@@ -73,7 +73,7 @@
   "node.grpc-address" "It is the pod's address" "node.http-address" "It is the pod's address"
   "tls.mode" "Set tls.mode instead" "tls.cert" "Set tls.secretNames instead" "tls.key" "Set tls.secretNames instead"
   "tls.ca" "Set tls.caSecret instead" "auth.mode" "Set accessControl.enabled instead"
-  "auth.operators" "Set accessControl.operatorsSecret instead" "backup.dir" "Set backup.enabled instead"
+  "auth.operators" "Set accessControl.operatorsSecret instead" "backup.dir" "Set backup.size or backup.existingClaim instead"
   "backup.interval" "Set backup.interval instead" "backup.keep" "Set backup.keep instead"
   "insecure" "Set the value insecure instead" }}
 {{- range $section, $settings := .Values.config }}

@@ -144,7 +144,7 @@
 {{/* A YAML map from the name of each volume claim template to its size and storage class. */}}
 {{- define "registry.claims" -}}
 data: {{ pick .Values.storage "size" "storageClass" | toJson }}
-{{- if and .Values.backup.enabled (not .Values.backup.existingClaim) }}
+{{- if and .Values.backup.size (not .Values.backup.existingClaim) }}
 backups: {{ pick .Values.backup "size" "storageClass" | toJson }}
 {{- end }}
 {{- end }}

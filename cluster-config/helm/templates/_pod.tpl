@@ -4,7 +4,7 @@
 {{- $selector := include "registry.selector" . }}
 {{- $antiAffinity := .Values.podAntiAffinity }}
 {{- if .isReplica }}{{ $selector = include "registry.replicas.selector" . }}{{ $antiAffinity = "none" }}{{ end }}
-{{- $backups := and .Values.backup.enabled (not .isReplica) }}
+{{- $backups := and (or .Values.backup.size .Values.backup.existingClaim) (not .isReplica) }}
 {{- /* The kubelet does not verify certificates, and probes need no token. */}}
 {{- $scheme := ternary "" ", scheme: HTTPS" (empty (include "registry.hasTls" .)) }}
 {{- $annotations := dict "checksum/config" (include (print .Template.BasePath "/configmap.yaml") . | fromYaml | dig "data" "node.yaml" "" | sha256sum) }}

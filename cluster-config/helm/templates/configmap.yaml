@@ -1,7 +1,8 @@
 {{- $settings := deepCopy (.Values.config | default dict) }}
 {{- $_ := set $settings "node" (merge (dict "data-dir" "/var/lib/registry/data" "bind-host" "0.0.0.0") ($settings.node | default dict)) }}
-{{- if .Values.backup.enabled }}
-{{- $_ := set $settings "backup" (merge (dict "dir" "/var/backups/registry/scheduled") (pick .Values.backup "interval" "keep")) }}
+{{- $_ := set $settings "backup" (pick .Values.backup "interval" "keep") }}
+{{- if or .Values.backup.size .Values.backup.existingClaim }}
+{{- $_ := set $settings.backup "dir" "/var/backups/registry/scheduled" }}
 {{- end -}}
 # The configuration shared by all nodes. Each node takes its id from its pod name.
 apiVersion: v1

@@ -101,7 +101,6 @@ public class JdkCaller {
             if (command.name().equals("connect")) {
                 connect(command.args());
             }
-            // The client of JDK 17 cannot be closed.
             return command.name().equals("send") ? send(command.args()) : "";
         } catch (Exception e) {
             e.printStackTrace();

@@ -27,12 +27,11 @@ class Session {
   async send({path, headers, timeout, size, upload, follow, cancel, read}) {
     const controller = new AbortController();
     if (cancel) setTimeout(() => controller.abort(), cancel * 1000);
-    // Old versions lose the timer of a signal that nothing refers to.
-    this.signal = cancel ? controller.signal : AbortSignal.timeout(timeout * 1000);
+    const signal = cancel ? controller.signal : AbortSignal.timeout(timeout * 1000);
     const content = 'x'.repeat(size);
     const post = size && {method: 'POST', body: upload ? new Response(content).body : content, duplex: 'half'};
     try {
-      const response = await this.fetch(path, {headers, signal: this.signal, redirect: follow ? 'follow' : 'manual', ...post});
+      const response = await this.fetch(path, {headers, signal, redirect: follow ? 'follow' : 'manual', ...post});
       const {status, type, redirected, url} = response;
       return {status, type, redirected, url: new URL(url).pathname, body: await consume(response, read)};
     } catch (error) {

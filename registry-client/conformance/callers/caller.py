@@ -1,7 +1,5 @@
 """Sends calls with Python's HTTP clients. ../adapters.py describes the commands."""
 
-from __future__ import annotations
-
 import asyncio
 import functools
 import json

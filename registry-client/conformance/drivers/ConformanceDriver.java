@@ -61,7 +61,6 @@ public final class ConformanceDriver {
         boolean throwsUnknown;
     }
 
-    private volatile String namespace;
     private volatile RegistryClient client;
     private volatile Registration registration;
     private volatile ServiceView view;
@@ -91,7 +90,7 @@ public final class ConformanceDriver {
             case "register" -> register(a);
             case "update" -> update(a);
             case "watch" -> {
-                view = client.view(ViewQuery.of(a.service).inNamespace(namespace).withSelector(a.selector));
+                view = client.view(ViewQuery.of(a.service).withSelector(a.selector));
                 balancer = Balancer.over(view::current).zone(a.zone).build();
             }
             case "close" -> client.close();
@@ -108,8 +107,7 @@ public final class ConformanceDriver {
             case "instances" -> ids(view.current().all());
             case "stale" -> !view.isConnected();
             case "lookup" ->
-                ids(client.discover(ServiceQuery.of(a.service).inNamespace(namespace).withSelector(a.selector))
-                        .instances());
+                ids(client.discover(ServiceQuery.of(a.service).withSelector(a.selector)).instances());
             case "choose" -> choose(a);
             case "call", "call_function" -> call(a);
             default -> throw new IllegalArgumentException(name);
@@ -117,23 +115,24 @@ public final class ConformanceDriver {
     }
 
     private void connect(Arguments a) {
-        // Learned addresses would bypass the proxies that inject faults.
-        var builder = RegistryClient.builder().addresses(a.addresses).learnMembers(false);
+        var builder = RegistryClient.builder().addresses(a.addresses);
+        if (a.namespace != null) {
+            builder.namespace(a.namespace);
+        }
         ClientTls tls = ClientTls.trusting(Path.of(a.caFile));
         builder.tls(a.certFile == null ? tls : tls.withCertificate(Path.of(a.certFile), Path.of(a.keyFile)));
         client = (a.tokenFile == null ? builder : builder.tokenFile(Path.of(a.tokenFile))).build();
-        namespace = a.namespace;
     }
 
     private void register(Arguments a) {
-        InstanceSpec spec = InstanceSpec.of(new InstanceKey(namespace, a.service, a.id))
+        InstanceSpec spec = InstanceSpec.of(InstanceKey.of(a.service, a.id))
                 .withEndpoint("", a.uri)
                 .withZone(a.zone)
                 .withTags(a.tags)
                 .withMetadata(a.metadata)
                 .withWarmup(Duration.ofSeconds(a.warmup))
                 .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(a.ttl)));
-        registration = client.keepRegistered(spec).reclaimWhenVacant();
+        registration = client.keepRegistered(spec);
     }
 
     private void update(Arguments a) {
@@ -152,7 +151,7 @@ public final class ConformanceDriver {
         RegistrationState state = registration.state();
         String name = state.getClass().getSimpleName().toLowerCase(Locale.ROOT);
         return List.of(
-                registration.isReplaced() ? "replaced" : name,
+                state instanceof RegistrationState.Fenced ? "replaced" : name,
                 state instanceof RegistrationState.Registered lease ? Long.toString(lease.leaseId()) : "");
     }
 

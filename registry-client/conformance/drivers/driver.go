@@ -19,17 +19,19 @@ type arguments struct {
 	URLs, Tags                                                          []string
 	Namespace, Service, URI, ID, Zone, Selector, Failing, Hanging, Body string
 
-	TokenFile     string `json:"token_file"`
-	CAFile        string `json:"ca_file"`
-	CertFile      string `json:"cert_file"`
-	KeyFile       string `json:"key_file"`
-	Status        registry.Status
-	Header        string
-	Stream        bool
-	Timeout       time.Duration // in seconds
-	Metadata      map[string]string
-	Weight, Count int
-	TTL, Warmup   time.Duration // in seconds
+	TokenFile      string `json:"token_file"`
+	CAFile         string `json:"ca_file"`
+	CertFile       string `json:"cert_file"`
+	KeyFile        string `json:"key_file"`
+	Status         registry.Status
+	Header, Reason string
+	PassingOnly    bool     `json:"passing_only"`
+	ExclusiveTags  []string `json:"exclusive_tags"`
+	Stream         bool
+	Timeout        time.Duration // in seconds
+	Metadata       map[string]string
+	Weight, Count  int
+	TTL, Warmup    time.Duration // in seconds
 }
 
 type session struct {
@@ -66,7 +68,7 @@ func main() {
 }
 
 func (s *session) execute(ctx context.Context, name string, a arguments) (result any, err error) {
-	query := registry.Query{Service: a.Service, Selector: a.Selector, Zone: a.Zone}
+	query := registry.Query{Service: a.Service, Selector: a.Selector, Zone: a.Zone, PassingOnly: a.PassingOnly}
 	switch name {
 	case "connect":
 		s.client, err = registry.New(registry.Config{
@@ -75,7 +77,7 @@ func (s *session) execute(ctx context.Context, name string, a arguments) (result
 	case "register":
 		s.registration, err = s.client.Register(registry.Spec{
 			Service: a.Service, URI: a.URI, ID: a.ID, Status: a.Status, Weight: a.Weight, Zone: a.Zone, Tags: a.Tags,
-			Metadata: a.Metadata, TTL: a.TTL * time.Second, Warmup: a.Warmup * time.Second,
+			Metadata: a.Metadata, TTL: a.TTL * time.Second, Warmup: a.Warmup * time.Second, ExclusiveTags: a.ExclusiveTags,
 		})
 	case "update":
 		err = s.registration.Update(ctx, registry.Update{Status: a.Status, Weight: a.Weight, Metadata: a.Metadata})
@@ -86,6 +88,12 @@ func (s *session) execute(ctx context.Context, name string, a arguments) (result
 		s.view, err = s.client.View(query)
 	case "instances":
 		return ids(s.view.Instances(), nil)
+	case "tags":
+		tags := map[string]string{}
+		for _, each := range s.view.Instances() {
+			tags[each.ID] = strings.Join(each.Tags, " ")
+		}
+		result = tags
 	case "stale":
 		result, _ = s.view.Stale()
 	case "lookup":
@@ -101,6 +109,8 @@ func (s *session) execute(ctx context.Context, name string, a arguments) (result
 			choice.Succeeded()
 		}
 		result = time.Since(start) / time.Duration(a.Count)
+	case "crash":
+		err = s.registration.CloseAsCrashed(ctx, a.Reason)
 	case "close":
 		err = s.client.Close()
 	}

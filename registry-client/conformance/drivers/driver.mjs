@@ -30,19 +30,21 @@ class Session {
     this.client = new Client({urls, namespace, tokenFile, caFile, certFile, keyFile, logger});
   }
 
-  register({service, uri, ttl, warmup, ...spec}) {
-    this.registration = this.client.register({service, uri, ...spec, ttlMs: ttl && ttl * 1000, warmupMs: warmup && warmup * 1000});
+  register({service, uri, ttl, warmup, exclusive_tags: exclusiveTags, ...spec}) {
+    this.registration = this.client.register({service, uri, exclusiveTags, ...spec, ttlMs: ttl && ttl * 1000, warmupMs: warmup && warmup * 1000});
   }
 
-  watch({service, ...options}) {
-    this.view = this.client.view(service, options);
+  watch({service, passing_only: passingOnly, ...options}) {
+    this.view = this.client.view(service, {...options, passingOnly});
   }
 
   update = (changes) => this.registration.update(changes);
   state = () => [this.registration.state, this.registration.leaseId];
   instances = () => this.view.instances.map(({id}) => id);
+  tags = () => Object.fromEntries(this.view.instances.map(({id, tags}) => [id, tags.join(' ')]));
   stale = () => this.view.stale;
-  lookup = async ({service, selector}) => (await this.client.lookup(service, {selector})).map(({id}) => id);
+  lookup = async ({service, selector, passing_only: passingOnly}) => (await this.client.lookup(service, {selector, passingOnly})).map(({id}) => id);
+  crash = ({reason}) => this.registration.closeAsCrashed(reason);
   close = () => this.client.close();
 
   choose({count, failing = '', hanging}) {

@@ -1,7 +1,5 @@
 """Drives the Python library. ../sessions.py describes the commands."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os
@@ -44,6 +42,9 @@ class Session:
 
     def instances(self) -> list[str]:
         return [each.id for each in self.view.instances]
+
+    def tags(self) -> dict[str, str]:
+        return {each.id: " ".join(each.tags) for each in self.view.instances}
 
     def stale(self) -> bool:
         return self.view.stale
@@ -108,6 +109,9 @@ class Session:
             os._exit(found != expected)
         finally:
             os._exit(2)
+
+    def crash(self, reason: str) -> None:
+        self.registration.close_as_crashed(reason)
 
     def close(self) -> None:
         self.client.close()

@@ -1,6 +1,6 @@
 module example.com/conformance-driver
 
-go 1.22
+go 1.27
 
 require serviceregistry.io/registry v0.0.0
 

@@ -1,5 +1,5 @@
 # The image of the example xDS client. Build it from the root of the checkout, as docker-compose.yml does.
-ARG NODEJS_IMAGE=node:22-slim
+ARG NODEJS_IMAGE=node:26-slim
 
 FROM ${NODEJS_IMAGE}
 WORKDIR /opt/examples/xds

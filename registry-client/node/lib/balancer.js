@@ -4,7 +4,6 @@
 const {randomInt} = require('./builtins').crypto;
 const {INTERNAL} = require('./model');
 
-const MAX_LOAD_FACTOR = 4; // the multiple of its normal load that an instance with a valid lease is expected to carry
 const MAX_FAILURES = 5;
 const EJECTION_MS = 10_000;
 const MAX_EJECTION_MS = 300_000;
@@ -13,11 +12,14 @@ const GOLDEN_RATIO = 0.618033988749895; // its multiples modulo 1 are evenly spr
 
 const firstNonEmpty = (...lists) => lists.find((list) => list.length) ?? [];
 
-/** Returns the healthy instances, without the expired ones if the others can carry the load. */
+const isLiveOrRetained = (instance) => instance.healthy || instance[INTERNAL].retained;
+
+const passing = (instances) => instances.filter((each) => each.status === 'UP');
+
+/** Returns the live instances or, if there are none, those that self-preservation retains. */
 function trafficRule(instances) {
-  const healthy = instances.filter((each) => each.healthy);
-  const live = healthy.filter((each) => !each.held);
-  return live.length * MAX_LOAD_FACTOR >= healthy.length ? live : healthy;
+  const candidates = instances.filter(isLiveOrRetained);
+  return firstNonEmpty(candidates.filter((each) => !each.held), candidates);
 }
 
 /** A weighted rotation, which is valid until the next warm-up step of one of its instances. */
@@ -120,13 +122,11 @@ class Balancer {
     const failing = eligible.filter((each) => until(each) > now).sort((a, b) => until(b) - until(a));
     const ejected = new Set(failing.slice(0, eligible.length >> 1));
     const working = eligible.filter((each) => !ejected.has(each));
-    let nearby = firstNonEmpty(working.filter((each) => this.#zone && each.zone === this.#zone && each.healthy), working);
-    // Expired instances must not keep calls away from live ones.
-    if (nearby.every((each) => each.held) && !working.every((each) => each.held)) nearby = working;
-    this.#stages = [nearby, working, eligible, known.filter((each) => each.healthy)];
+    const nearby = firstNonEmpty(working.filter((each) => this.#zone && each.zone === this.#zone && each.healthy), working);
+    this.#stages = [nearby, working, eligible, known.filter(isLiveOrRetained)];
     this.#picker = new Picker(nearby, now);
     if (failing.length) this.#picker.validUntil = Math.min(this.#picker.validUntil, until(failing.at(-1)));
   }
 }
 
-module.exports = {Balancer, trafficRule};
+module.exports = {Balancer, passing, trafficRule};

@@ -1,5 +1,7 @@
 'use strict';
 
+const between = (min, max) => min + Math.random() * (max - min);
+
 /** Lets tasks wait for a change of state. */
 class Condition {
   #waiters = new Set();
@@ -39,4 +41,4 @@ function emitChange(emitter, value, logger) {
   }
 }
 
-module.exports = {Condition, emitChange};
+module.exports = {Condition, between, emitChange};

@@ -9,17 +9,22 @@ const {isWord} = require('./model');
 const IN_JSON = /"(?:access_)?token"\s*:\s*"([^"\\]*)"/g;
 const ASSIGNED = /^(?:export |set |\$env:)?(?:\w+[_.])?token[ \t]*(?:=|: )(.*?)(?:[ \t]#.*)?$/gim;
 
-/** Returns ASCII text without indentation and blank lines. Dropping the other bytes also decodes UTF-16. */
-const normalize = (text) => text.replace(/[^\t\r\n -~]/g, '').replace(/\s*[\r\n]\s*/g, '\n').trim();
+/** Returns the ASCII characters of a file's text, without indentation and blank lines. */
+function normalize({name, path}, text) {
+  // An undecodable byte becomes U+FFFD, and UTF-16 without a byte order mark has NUL characters.
+  if (text.includes('\ufffd') || text.includes('\0')) throw new TypeError(`${name}: ${path} is not UTF-8 (expected: a file saved as UTF-8)`);
+  return text.replace(/[^\t\r\n -~]/g, '').replace(/\s*[\r\n]\s*/g, '\n').trim();
+}
 
 function openFile(name, path) {
-  if (!path) return {path, text: '', mayChange: false};
+  if (!path) return {name, path, text: '', mayChange: false};
   try {
     // A pipe can be read only once.
-    return {path: resolve(path), mayChange: statSync(path).isFile(), text: readFileSync(path, 'latin1')};
+    return {name, path: resolve(path), mayChange: statSync(path).isFile(), text: readFileSync(path, 'utf8')};
   } catch (error) {
     const secret = /reg_.+_[0-9a-f]{64}|eyJ[\w-]+\.eyJ|-----BEGIN/.test(path);
     const problem = secret ? 'a token or PEM text (expected: the path of a file)' : `cannot read ${path}: ${error.code}`;
+    // eslint-disable-next-line preserve-caught-error -- the cause quotes the path, which may be a secret
     throw new TypeError(`${name}: ${problem}`);
   }
 }
@@ -27,14 +32,15 @@ function openFile(name, path) {
 /** Parses files now, and returns a function that parses them again if they have changed, or else returns the previous value. */
 function reloading(paths, parse, logger) {
   const files = Object.entries(paths).map(([name, path]) => openFile(name, path));
+  const parseAll = (contents) => parse(contents.map((text, i) => normalize(files[i], text)));
   let texts = files.map((file) => file.text);
-  let value = parse(texts.map(normalize));
+  let value = parseAll(texts);
   let warned = false;
   // Synchronous, because a renewal must not wait behind the application's work in the thread pool.
   return () => {
     try {
-      const current = files.map((file) => (file.mayChange ? readFileSync(file.path, 'latin1') : file.text));
-      if (current.some((text, i) => text !== texts[i])) value = parse(current.map(normalize));
+      const current = files.map((file) => (file.mayChange ? readFileSync(file.path, 'utf8') : file.text));
+      if (current.some((text, i) => text !== texts[i])) value = parseAll(current);
       texts = current;
       warned = false;
     } catch (error) {

@@ -15,7 +15,7 @@ function expectsBody(result) {
  * would lose its URL and type. A body that the caller does not start to read at once may never be read, and a stream without
  * a length may be endless, so neither is awaited.
  */
-function observeBody(response, signal, done) {
+function observeBody(response, done) {
   let observed = false;
   for (const name of WHOLE_BODY_METHODS.filter((each) => response[each])) {
     const read = response[name];
@@ -37,12 +37,11 @@ function observeBody(response, signal, done) {
     if (observed) return;
     observed = true;
     if (!(response.body instanceof ReadableStream && response.body.locked && response.headers.has('content-length'))) done();
-    else stream.finished(response.body, (error) => done(isCancellation(error, signal) ? undefined : error));
+    else stream.finished(response.body, (error) => done(isCancellation(error) ? undefined : error));
   });
 }
 
-// The progress of a stream is not visible, so a cancellation says nothing about the instance. Early versions of Node.js 20
-// also report a timeout as an AbortError.
-const isCancellation = (error, signal) => error?.name === 'AbortError' && signal?.reason?.name !== 'TimeoutError';
+// The progress of a stream is not visible, so a cancellation says nothing about the instance.
+const isCancellation = (error) => error?.name === 'AbortError';
 
 module.exports = {expectsBody, observeBody};

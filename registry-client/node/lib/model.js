@@ -30,6 +30,14 @@ function checkName(name, value, min = 1, max = 255) {
   check(valid, name, value, `${min} to ${max} characters of A-Z a-z 0-9 . _ -`);
 }
 
+/** Returns the namespace and the name of SERVICE or NAMESPACE/SERVICE. */
+function splitService(service, defaultNamespace = 'default') {
+  const [, namespace = defaultNamespace, name = service] = /^(.*?)\/(.*)$/s.exec(typeof service === 'string' ? service : '') ?? [];
+  checkName('service', namespace);
+  checkName('service', name);
+  return {namespace, name};
+}
+
 function checkRange(name, value, min, max) {
   check(Number.isInteger(value) && value >= min && value <= max, name, value, `an integer from ${min} to ${max}`);
 }
@@ -49,14 +57,14 @@ function parseUrl(name, value) {
 
 /** Validates a specification, and returns its JSON. */
 function encodeSpec(spec) {
-  checkKeys('spec', spec, ['service', 'uri', 'id', 'status', 'weight', 'zone', 'tags', 'metadata', 'endpoints', 'ttlMs', 'warmupMs']);
-  checkName('service', spec.service);
+  checkKeys('spec', spec, ['service', 'uri', 'id', 'status', 'weight', 'zone', 'tags', 'exclusiveTags', 'metadata', 'endpoints', 'ttlMs', 'warmupMs']);
+  splitService(spec.service);
   const url = parseUrl('uri', spec.uri);
   check(!['0.0.0.0', '[::]', 'undefined'].includes(url.hostname), 'uri', spec.uri, 'an address that callers can reach');
   const address = /\/\/(?:[^/?#]*@)?([^/?#]+)/.exec(spec.uri)?.[1]; // url.host omits a default port
   check(address, 'uri', spec.uri, 'SCHEME://HOST:PORT');
   const {id = address, status = 'UP', weight = 100, zone = '', tags = [], metadata = {}, endpoints = {}} = spec;
-  const {ttlMs = 15_000, warmupMs = 0} = spec;
+  const {ttlMs = 15_000, warmupMs = 0, exclusiveTags = []} = spec;
   check(isWord(id, 255), 'id', id, '1 to 255 visible ASCII characters');
   check(STATUSES.includes(status), 'status', status, STATUSES.join(', '));
   checkRange('weight', weight, 1, 1_000_000);
@@ -64,6 +72,8 @@ function encodeSpec(spec) {
   checkRange('ttlMs', ttlMs, 1000, 86_400_000);
   checkRange('warmupMs', warmupMs, 0, 3_600_000);
   check(Array.isArray(tags) && tags.length <= 64 && tags.every((tag) => isWord(tag, 128)), 'tags', tags, 'up to 64 words');
+  const validClaims = Array.isArray(exclusiveTags) && exclusiveTags.every((tag) => isWord(tag, 63) && /^[a-z0-9_-]+$/.test(tag));
+  check(validClaims && exclusiveTags.length <= 8, 'exclusiveTags', exclusiveTags, 'up to 8 words of a-z 0-9 _ -');
   check(isRecord(endpoints), 'endpoints', endpoints, 'an object');
   for (const [name, uri] of Object.entries(endpoints)) {
     checkName('endpoints', name, 1, 64);
@@ -83,6 +93,7 @@ function encodeSpec(spec) {
     weight,
     zone,
     tags: [...tags],
+    ...(exclusiveTags.length && {exclusive_tags: [...exclusiveTags]}),
     metadata: Object.fromEntries(entries),
     lease: {ttl_millis: ttlMs},
   };
@@ -105,12 +116,21 @@ function decodeInstance(data, header) {
     leaseId: data.lease_id,
   };
   const value = {
+    claims: spec.exclusive_tags ?? [], // it holds those that are among its tags
     ttlMs: Number(spec.lease.ttl_millis ?? 0),
     withdrawn: Boolean(data.override) || /STARTING|DRAINING|OUT_OF_SERVICE/.test(spec.status),
+    retained: data.held && spec.status === 'REPORTED_STATUS_UP' && !data.override
+      && !spec.checks?.some((each) => each.status === 'CHECK_STATUS_CRITICAL'),
     warmupMs: Number(warmup?.duration_millis ?? 0),
     warmupStart: performance.now() - Math.max(0, registryTime - (warmup?.started_at_millis ?? 0)),
   };
-  return Object.freeze(Object.defineProperty(instance, INTERNAL, {value}));
+  return seal(instance, value);
 }
 
-module.exports = {INTERNAL, RegistryError, check, checkKeys, checkName, decodeInstance, encodeSpec, isWord, parseUrl};
+const seal = (instance, value) => Object.freeze(Object.defineProperty(instance, INTERNAL, {value}));
+
+function withoutExclusiveTags(instance) {
+  return seal({...instance, tags: instance.tags.filter((tag) => !instance[INTERNAL].claims.includes(tag))}, instance[INTERNAL]);
+}
+
+module.exports = {INTERNAL, RegistryError, check, checkKeys, checkName, decodeInstance, encodeSpec, isWord, parseUrl, splitService, withoutExclusiveTags};

@@ -111,7 +111,7 @@ class Attempt {
 
   returned(result) {
     if (isUnavailable(result)) this.#choice.failed();
-    else if (expectsBody(result)) observeBody(result, this.#signal, (error) => (error ? this.threw(error) : this.#choice.succeeded()));
+    else if (expectsBody(result)) observeBody(result, (error) => (error ? this.threw(error) : this.#choice.succeeded()));
     else this.#choice.succeeded();
   }
 

@@ -2,22 +2,22 @@
 
 const {cluster} = require('./builtins');
 const {randomUUID} = require('./builtins').crypto;
-const {EventEmitter} = require('./builtins').events;
-const {Condition, emitChange} = require('./condition');
-const {RegistryError, checkKeys, encodeSpec} = require('./model');
-const {MAX_DELAY_MS, MAX_TIMEOUT_MS, MIN_TIMEOUT_MS, Retry, between, segment} = require('./transport');
+/** @type {typeof import('node:events').EventEmitter<{change: [import('..').RegistrationState]}>} */
+const EventEmitter = require('./builtins').events.EventEmitter;
+const {Condition, between, emitChange} = require('./condition');
+const {currentCrash, onCrash} = require('./crash');
+const {RegistryError, check, checkKeys, encodeSpec} = require('./model');
+const {MAX_DELAY_MS, MAX_TIMEOUT_MS, MIN_TIMEOUT_MS, Retry, segment} = require('./transport');
 
 const DRAIN_MS = 2000; // for callers to learn of the drain
 const MAX_DRAIN_MS = 5000; // if the registry does not confirm it
 const MAX_CLOSE_MS = 5000;
 const MAX_STOPPING_DELAY_MS = 1000;
 const RECLAIM_INTERVAL_MS = 5000;
+const MAX_REASON_LENGTH = 255;
 const WORKER_HINT = cluster.isWorker ? ' (cluster workers share an id only with serve)' : '';
 
-/**
- * Keeps one instance registered. One loop sends all requests, so they cannot overtake each other.
- * @extends {EventEmitter<{change: [import('..').RegistrationState]}>}
- */
+/** Keeps one instance registered. One loop sends all requests, so they cannot overtake each other. */
 class Registration extends EventEmitter {
   /** @type {import('..').RegistrationState} */
   state = 'registering';
@@ -28,6 +28,7 @@ class Registration extends EventEmitter {
   #servicePath;
   #path;
   #name;
+  #transport;
   #logger;
   #retry;
   #changed = new Condition();
@@ -40,10 +41,14 @@ class Registration extends EventEmitter {
   #expiresAt = 0;
   #drainedAt = Infinity;
   #closing = false;
+  #crash = ''; // its reason
   #finished;
 
-  /** Cluster workers name a lease that this registration replaces (`previous`), or that it renews as its own (`shared`). */
-  constructor(transport, servicePath, spec, onFinished, {previous = '', shared = ''} = {}) {
+  /**
+   * Cluster workers name a lease that this registration replaces (`previous`), or that it renews as its own (`shared`). The crash
+   * of a worker is that of the instance only if it `isLast`.
+   */
+  constructor(transport, servicePath, spec, onFinished, {previous = '', shared = '', isLast = () => !shared} = {}) {
     super();
     this.leaseId = previous || shared;
     if (shared) this.state = 'registered';
@@ -52,12 +57,14 @@ class Registration extends EventEmitter {
     this.#servicePath = servicePath;
     this.#path = `${servicePath}/${segment(this.#encoded.key.instance_id)}`;
     this.#name = `The registration of ${spec.service}/${this.#encoded.key.instance_id}`;
+    this.#transport = transport;
     this.#logger = transport.logger;
     this.#retry = new Retry(transport, this.#name, this.#abandon.signal);
     // Two hung nodes must not use up a short TTL.
     this.#retry.minTimeoutMs = Math.min(MIN_TIMEOUT_MS, Math.max(500, this.#encoded.lease.ttl_millis / 7.5));
     this.#retry.maxDelayMs = Math.min(MAX_DELAY_MS, this.#encoded.lease.ttl_millis / 6);
-    this.#finished = this.#run().finally(onFinished);
+    const removeReporter = onCrash((reason) => this.state === 'registered' && isLast() && this.#crashReport(reason));
+    this.#finished = this.#run().finally(removeReporter).finally(onFinished);
   }
 
   async ready(options) {
@@ -76,14 +83,16 @@ class Registration extends EventEmitter {
   }
 
   async drain() {
-    this.#change({status: 'DRAINING'});
-    while (this.state === 'registered' && performance.now() < this.#drainedAt && this.#drainedAt < Infinity) {
+    if (!this.#crash) this.#change({status: 'DRAINING'});
+    const waiting = () => this.state === 'registered' && !this.#crash;
+    while (waiting() && performance.now() < this.#drainedAt && this.#drainedAt < Infinity) {
       const deadline = this.#drainedAt;
-      await this.#changed.until(() => this.state !== 'registered' || this.#drainedAt !== deadline, deadline - performance.now());
+      await this.#changed.until(() => !waiting() || this.#drainedAt !== deadline, deadline - performance.now());
     }
   }
 
   async close() {
+    this.#crash ||= currentCrash();
     await this.drain();
     this.#closing = true;
     this.#changed.notify();
@@ -93,8 +102,14 @@ class Registration extends EventEmitter {
     }, MAX_CLOSE_MS);
     await this.#finished;
     clearTimeout(timer);
-    if (this.state === 'registered') this.#logger.warn(`${this.#name} was not removed, and will expire: ${this.error?.message}`);
+    if (this.state === 'registered') this.#warnNotRemoved();
     this.#transition('closed');
+  }
+
+  async closeAsCrashed(reason) {
+    check(typeof reason === 'string' && reason, 'reason', reason, "a text such as 'the disk is full'");
+    this.#crash ||= reason;
+    await this.close();
   }
 
   /** Stops the renewals, and leaves the instance registered. */
@@ -222,8 +237,32 @@ class Registration extends EventEmitter {
   }
 
   async #deregister() {
-    await this.#retry.request('DELETE', `${this.#path}?lease_id=${this.leaseId}`);
+    const crash = this.#crash;
+    const {path, crashQuery} = this.#deregistration(crash);
+    const response = await this.#retry.request('DELETE', crash ? path + crashQuery : path).catch((error) => {
+      if (!crash || error.reason !== 'INVALID_FIELD') throw error;
+      return this.#retry.request('DELETE', path); // a node of release 1.3 rejects the parameters
+    });
+    if (crash && !response.reason_recorded) this.#warnNotRecorded();
     this.#transition('closed');
+  }
+
+  #deregistration(crash) {
+    const crashQuery = `&${new URLSearchParams({crashed: 'true', reason: crash.slice(0, MAX_REASON_LENGTH)})}`;
+    return {path: `${this.#path}?lease_id=${this.leaseId}`, crashQuery};
+  }
+
+  #crashReport(reason) {
+    const done = ({removed, recorded}) => (removed ? recorded || this.#warnNotRecorded() : this.#warnNotRemoved());
+    return {request: {...this.#transport.describe(), ...this.#deregistration(this.#crash || reason)}, done};
+  }
+
+  #warnNotRemoved() {
+    this.#logger.warn(`${this.#name} was not removed, and will expire: ${this.error?.message ?? 'no response'}`);
+  }
+
+  #warnNotRecorded() {
+    this.#logger.warn(`${this.#name} has crashed, but a cluster before release 2.0 records a planned stop`);
   }
 
   #requestId() {

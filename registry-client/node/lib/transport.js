@@ -3,7 +3,9 @@
 // HTTP requests to the nodes, and the policy for retrying them. Unlike fetch, node:https can trust a CA for one client only.
 const {AddressOrder, Route} = require('./addresses');
 const {http, https} = require('./builtins');
+const {between} = require('./condition');
 const {tlsSource, tokenSource} = require('./credentials');
+const {Members, decodeMembers} = require('./members');
 const {RegistryError} = require('./model');
 
 const MIN_TIMEOUT_MS = 2000; // short enough to try several nodes within a TTL
@@ -16,8 +18,6 @@ const WARN_INTERVAL_MS = 60_000;
 const MAX_IDLE_CONNECTIONS = 4;
 const MAX_MESSAGE_LENGTH = 256 << 20; // enough for a lookup of 100,000 instances
 const NOT_HTTP = 'no HTTP/1.1 response (expected: the HTTP port of a node, not its gRPC port)';
-
-const between = (min, max) => min + Math.random() * (max - min);
 
 // "." and ".." would be relative paths. Nodes ignore the appended space.
 const segment = (name) => encodeURIComponent(/^\.\.?$/.test(name) ? `${name} ` : name);
@@ -67,27 +67,29 @@ class Outage {
 
 /** The nodes, credentials and connections of one client. */
 class Transport {
-  preferred = 0;
   outage = new Outage();
+  #orders = new Map();
   #token;
   #tls;
   #plainAgent = new http.Agent({keepAlive: true, maxFreeSockets: MAX_IDLE_CONNECTIONS});
   #tlsAgent = new https.Agent({keepAlive: true, maxFreeSockets: MAX_IDLE_CONNECTIONS});
 
   constructor(nodes, options) {
-    this.nodes = nodes.map((node) => [Math.random(), node]).sort(([a], [b]) => a - b).map(([, node]) => node);
-    this.orders = nodes.map(() => new AddressOrder());
+    this.members = new Members(nodes, (node) => this.#listMembers(node), options);
     this.logger = options.logger;
     this.reportedService = options.reportedService;
     this.#token = tokenSource(options);
     this.#tls = tlsSource(options);
   }
 
+  orderOf(node) {
+    if (!this.#orders.has(node)) this.#orders.set(node, new AddressOrder());
+    return this.#orders.get(node);
+  }
+
   /** Returns a response with the status 200. */
   async send(url, {method, headers, signal, route}, body) {
-    const token = this.#token();
-    if (token) headers.authorization = `Bearer ${token}`;
-    if (this.reportedService) headers['registry-reported-service'] = this.reportedService;
+    Object.assign(headers, this.#headers());
     if (body) headers['content-type'] = 'application/json';
     const response = await new Promise((resolve, reject) => {
       const request = url.startsWith('https:')
@@ -102,6 +104,11 @@ class Transport {
     return response;
   }
 
+  /** Returns what another thread needs to send a request. */
+  describe() {
+    return {urls: [...new Set([this.members.next(''), ...this.members.urls])], options: {headers: this.#headers(), ...this.#tls()}};
+  }
+
   closeIdle() {
     for (const {freeSockets} of [this.#plainAgent, this.#tlsAgent]) {
       for (const socket of Object.values(freeSockets).flat()) socket?.destroy();
@@ -109,8 +116,19 @@ class Transport {
   }
 
   close() {
+    this.members.close();
     this.#plainAgent.destroy();
     this.#tlsAgent.destroy();
+  }
+
+  #headers() {
+    const token = this.#token();
+    return {...(token && {authorization: `Bearer ${token}`}), ...(this.reportedService && {'registry-reported-service': this.reportedService})};
+  }
+
+  #listMembers(node) {
+    const retry = new Retry(this, 'The poll of the members', undefined, node);
+    return retry.request('GET', '/v1/members?without_status=true', undefined, (json) => decodeMembers(json, new URL(node).protocol));
   }
 }
 
@@ -125,12 +143,14 @@ class Retry {
   #transport;
   #task;
   #signal;
-  #index = 0;
+  #onlyNode;
+  #node = ''; // of the latest attempt
   #route;
   #failingSince = 0;
   #warnedAt = -Infinity;
 
-  constructor(transport, task, signal) {
+  constructor(transport, task, signal, onlyNode = '') {
+    this.#onlyNode = onlyNode;
     this.#transport = transport;
     this.#task = task;
     this.#signal = signal;
@@ -138,10 +158,9 @@ class Retry {
 
   /** Sends a request to the next node. `read` gets the response, and a function that restarts the timeout. Throws a RegistryError. */
   async attempt(method, path, headers, body, read) {
-    const {nodes, orders, preferred} = this.#transport;
-    this.#index = this.failures ? (this.#index + 1) % nodes.length : preferred;
+    this.#node = this.#onlyNode || this.#transport.members.next(this.failures ? this.#node : '');
     this.timeoutMs = Math.min(this.timeoutMs, this.maxTimeoutMs);
-    const route = new Route(orders[this.#index]);
+    const route = new Route(this.#transport.orderOf(this.#node));
     this.#route = route;
     const controller = new AbortController();
     const abort = () => controller.abort();
@@ -153,14 +172,14 @@ class Retry {
     restartTimeout(this.timeoutMs);
     this.#signal?.addEventListener('abort', abort);
     try {
-      const response = await this.#transport.send(nodes[this.#index] + path, {method, headers, signal: controller.signal, route}, body);
+      const response = await this.#transport.send(this.#node + path, {method, headers, signal: controller.signal, route}, body);
       return await read(response, restartTimeout);
     } catch (error) {
       if (error instanceof RegistryError) throw error;
       if (controller.signal.aborted) this.timeoutMs *= 2;
       const message = error.code === 'HPE_INVALID_CONSTANT' ? NOT_HTTP : error.message || error.code;
       const cause = controller.signal.aborted ? 'timed out' : message;
-      throw new RegistryError('UNREACHABLE', `${nodes[this.#index]}: ${cause}`);
+      throw new RegistryError('UNREACHABLE', `${this.#node}: ${cause}`);
     } finally {
       clearTimeout(timer);
       this.#signal?.removeEventListener('abort', abort);
@@ -181,7 +200,8 @@ class Retry {
 
   succeeded() {
     this.#transport.outage.end();
-    if (this.failures) this.#transport.preferred = this.#index;
+    this.#transport.members.onResponse();
+    if (this.failures) this.#transport.members.prefer(this.#node);
     if (this.#warnedAt > -Infinity) this.#transport.logger.info(`${this.#task} has recovered`);
     this.failures = 0;
     this.#warnedAt = -Infinity;
@@ -189,7 +209,8 @@ class Retry {
 
   /** Returns the delay before the next attempt, which is short until every node has been tried. */
   failed(error, maxRequestedMs = MAX_DELAY_MS) {
-    const {nodes, logger} = this.#transport;
+    const {members, logger} = this.#transport;
+    const nodes = members.urls;
     const now = performance.now();
     if (this.failures++ === 0) this.#failingSince = now;
     const lasting = !error.transient || now - this.#failingSince >= WARN_AFTER_MS;
@@ -198,6 +219,7 @@ class Retry {
       this.#warnedAt = now;
     }
     const nodeFailed = error.transient && error.status !== 429;
+    if (nodeFailed) members.onFailure();
     if (nodeFailed) this.#route?.failed();
     this.allNodesFailed = nodeFailed && this.failures % nodes.length === 0 && this.failures >= MIN_OUTAGE_FAILURES;
     if (this.allNodesFailed) this.#transport.outage.begin();
@@ -209,4 +231,4 @@ class Retry {
   }
 }
 
-module.exports = {MAX_DELAY_MS, MAX_TIMEOUT_MS, MIN_TIMEOUT_MS, Retry, Transport, append, between, decodeError, segment};
+module.exports = {MAX_DELAY_MS, MAX_TIMEOUT_MS, MIN_TIMEOUT_MS, Retry, Transport, append, decodeError, segment};

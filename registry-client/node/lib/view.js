@@ -1,13 +1,14 @@
 'use strict';
 
-const {EventEmitter} = require('./builtins').events;
+/** @type {typeof import('node:events').EventEmitter<{change: [import('..').Instance[]]}>} */
+const EventEmitter = require('./builtins').events.EventEmitter;
 const {Balancer, trafficRule} = require('./balancer');
-const {Condition, emitChange} = require('./condition');
+const {Condition, between, emitChange} = require('./condition');
 const {RegistryError, check} = require('./model');
 const {Attempt, Cancellations, hadStream, isConnectFailure, isUnreachable} = require('./outcome');
-const {MIN_TIMEOUT_MS, Retry, between, decodeError} = require('./transport');
+const {MIN_TIMEOUT_MS, Retry, decodeError} = require('./transport');
 const {Upload} = require('./upload');
-const {Replica, readEvents} = require('./watch');
+const {readEvents} = require('./watch');
 
 const MAX_SILENCE_MS = 15_000; // nodes send a message at least every five seconds
 const MAX_AGE_MS = 10_000; // a node whose data is older may be partitioned
@@ -15,10 +16,7 @@ const MAX_FIRST_WAIT_MS = 10_000;
 const MAX_TURN_POLL_MS = 500; // random polls share the turns fairly, and spread the reconnects
 const MAX_ATTEMPTS = 3;
 
-/**
- * A live copy of the instances of one service.
- * @extends {EventEmitter<{change: [import('..').Instance[]]}>}
- */
+/** A live copy of the instances of one service. */
 class View extends EventEmitter {
   error;
   #service;
@@ -28,15 +26,16 @@ class View extends EventEmitter {
   #retry;
   #balancer;
   #cancellations = new Cancellations();
-  #replica = new Replica();
+  #replica;
   #changed = new Condition();
   #closer = new AbortController();
   #synced = false;
   #freshUntil = 0;
   #reconnectSpreadMs = 200;
 
-  constructor(transport, service, path, zone, onFinished) {
+  constructor(transport, service, path, replica, zone, onFinished) {
     super();
+    this.#replica = replica;
     this.#service = service;
     this.#transport = transport;
     this.#logger = transport.logger;
@@ -65,7 +64,9 @@ class View extends EventEmitter {
     const choice = this.#balancer.choose(exclude);
     if (choice) return choice;
     const statuses = [...new Set(this.#balancer.instances.map((each) => each.status))];
-    const why = statuses.length ? `known statuses: ${statuses}, ${exclude.length} excluded` : 'none is registered or matches';
+    const none = this.#replica.passingOnly ? 'none is passing' : 'none is registered or matches';
+    const hint = this.#replica.elsewhere && `; a service of that name exists in another namespace: ${this.#replica.elsewhere}`;
+    const why = statuses.length ? `known statuses: ${statuses}, ${exclude.length} excluded` : none + hint;
     const cause = this.#synced ? why : (this.error?.message ?? 'the registry has not responded yet');
     throw new RegistryError('NO_INSTANCE', `no instance of ${this.#service} can be called: ${cause}`);
   }
@@ -183,7 +184,7 @@ class View extends EventEmitter {
   }
 
   #publish() {
-    this.#balancer.replace([...this.#replica.instances.values()].sort((a, b) => (a.id < b.id ? -1 : 1)));
+    this.#balancer.replace(this.#replica.sorted());
     this.#changed.notify();
     if (this.listenerCount('change')) emitChange(this, this.instances, this.#logger);
   }

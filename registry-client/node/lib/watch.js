@@ -1,7 +1,8 @@
 'use strict';
 
 // Decodes the server-sent events of a watch, and applies them to a copy of a service.
-const {INTERNAL, decodeInstance} = require('./model');
+const {passing} = require('./balancer');
+const {INTERNAL, decodeInstance, withoutExclusiveTags} = require('./model');
 const {append} = require('./transport');
 
 const RETENTION_WITHOUT_TTL_MS = 300_000;
@@ -28,17 +29,29 @@ async function* readEvents(response, onData) {
 class Replica {
   position = '';
   instances = new Map();
+  elsewhere = ''; // the services of that name, if this one has been missing since the snapshot
   /** @type {any[][]} The messages of an incomplete snapshot or change. */
   parts = [];
+  #selective;
   #cluster = '';
   #revision = 0n;
   #retained = new Map(); // the deadlines of instances that are missing after a data loss
+
+  constructor(passingOnly, selective) {
+    this.#selective = selective;
+    this.passingOnly = passingOnly;
+  }
+
+  sorted() {
+    const instances = [...this.instances.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
+    return this.passingOnly ? passing(instances) : instances;
+  }
 
   /** Returns true if the message completes an update. */
   apply(kind, message, position) {
     if (kind === 'resync') this.parts = [];
     if (kind === 'snapshot' || kind === 'changes') this.parts.push(message.instances ?? message.events);
-    if (kind === 'synced') this.#applySnapshot(message.header);
+    if (kind === 'synced') this.#applySnapshot(message);
     else if (kind === 'changes' && !message.continues) this.#applyChanges(message.to_revision);
     else if (kind !== 'bookmark' || this.parts.length) return false;
     this.parts = [];
@@ -56,16 +69,21 @@ class Replica {
     return expired.length > 0;
   }
 
-  #applySnapshot(header) {
+  #applySnapshot({header, services}) {
+    this.elsewhere = services?.[0]?.other_namespaces?.map((namespace) => `${namespace}/${services[0].service}`).join(', ') ?? '';
     const current = new Map(this.parts.flat().map((data) => [data.spec.key.instance_id, decodeInstance(data, header)]));
     const cluster = `${header.cluster_id}@${header.founding_id}`;
     const dataLost = cluster !== this.#cluster || BigInt(header.revision) < this.#revision;
     for (const [id, instance] of this.instances) {
       if (current.has(id)) this.#retained.delete(id);
-      else if (dataLost && !this.#retained.has(id)) {
+      else if (this.#retained.has(id)) current.set(id, instance);
+      else if (dataLost && !this.passingOnly) {
+        // Another instance may get its exclusive tags, and a selector may have matched one of them.
+        const former = withoutExclusiveTags(instance);
+        if (this.#selective && former.tags.length < instance.tags.length) continue;
         this.#retained.set(id, performance.now() + (instance[INTERNAL].ttlMs || RETENTION_WITHOUT_TTL_MS));
+        current.set(id, former);
       }
-      if (this.#retained.has(id)) current.set(id, instance);
     }
     this.instances = current;
     this.#cluster = cluster;
@@ -79,6 +97,7 @@ class Replica {
       else if (instance) this.instances.set(key.instance_id, decodeInstance(instance));
     }
     this.#revision = BigInt(revision);
+    this.elsewhere = '';
   }
 }
 

@@ -2,6 +2,7 @@
 
 const {crypto, events, fs, net, os, path} = require('./builtins');
 const {Condition} = require('./condition');
+const {currentCrash} = require('./crash');
 
 const MAX_SETTLE_MS = 2000; // for a pending registration, whose lease the successor needs
 const MAX_ELECTION_MS = 500;
@@ -34,6 +35,8 @@ class SharedRegistration extends events.EventEmitter {
   #logger;
   #current; // this worker's registration, if it knows a lease or is the leader
   #leaseId = '';
+  #followers = new Set(); // their sockets, while this worker is the leader
+  #crash = ''; // its reason
   #changed = new Condition();
   #leaving = false;
   #running;
@@ -56,8 +59,9 @@ class SharedRegistration extends events.EventEmitter {
   }
 
   async close() {
+    this.#crash ||= currentCrash();
     await this.drain();
-    await this.#current?.close();
+    await (this.#crash ? this.#current?.closeAsCrashed(this.#crash) : this.#current?.close());
     this.state = 'closed';
     this.emit('change');
   }
@@ -70,7 +74,7 @@ class SharedRegistration extends events.EventEmitter {
     for (const deadline = performance.now() + MAX_ELECTION_MS; performance.now() < deadline; await pause()) {
       if (await this.#hasLeader()) return this.#replace(undefined);
     }
-    await this.#current?.drain();
+    if (!this.#crash) await this.#current?.drain();
   }
 
   async #run() {
@@ -88,7 +92,7 @@ class SharedRegistration extends events.EventEmitter {
   }
 
   async #lead(server) {
-    const followers = new Set();
+    const followers = this.#followers;
     const announce = (socket) => socket.write(`${this.#leaseId}\n`);
     server.on('error', () => {}); // a follower that was not accepted connects again
     server.on('connection', (socket) => {
@@ -104,7 +108,7 @@ class SharedRegistration extends events.EventEmitter {
 
   /** Naming the previous lease continues its warm-up. */
   #own(previous, onLease) {
-    const registration = this.#replace(this.#register({previous}));
+    const registration = this.#replace(this.#register({previous, isLast: () => !this.#leaving && !this.#followers.size}));
     registration.on('change', (state) => {
       if (state === 'replaced' && registration.leaseId === previous && !this.#leaving) {
         this.#own('', onLease); // the previous leader crashed before it had announced its lease

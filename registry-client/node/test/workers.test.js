@@ -11,6 +11,7 @@ async function work() {
   const {NODE_URL: urls, VERSION: version} = process.env;
   const stop = new AbortController();
   process.once('SIGTERM', () => stop.abort());
+  process.once('SIGUSR2', () => process.exit(1));
   const server = http.createServer((request, response) => response.end()).listen(0, '127.0.0.1');
   await new Client({urls}).serve(server, {service: 'orders', metadata: {version}, ttlMs: 1000}, {signal: stop.signal});
   process.exit();
@@ -31,6 +32,7 @@ async function supervise(t) {
   await node.until(() => node.lease === 1);
   const second = await start('2');
   await stop(await start('follower'));
+  await stop(await start('failing follower'), 'SIGUSR2');
   assert.deepEqual(summary(), ['1'], 'a follower writes nothing');
 
   first.process.kill('SIGSTOP');

@@ -1,7 +1,5 @@
 """Chooses instances by the traffic rule, outlier ejection, zone, weight and warm-up."""
 
-from __future__ import annotations
-
 import math
 import threading
 import time
@@ -11,10 +9,9 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from itertools import accumulate
 
+from ._connection import jitter
 from ._model import Instance
-from ._transport import jitter
 
-MAX_LOAD_FACTOR = 4  # the multiple of its normal load that an instance with a valid lease is expected to carry
 MAX_FAILURES = 5
 MAX_LATE_SUCCESSES = 1000  # between two choices; losing one only delays the end of an ejection
 EJECTION_TIME = 10
@@ -24,11 +21,18 @@ WARMUP_STEPS = 10
 GOLDEN_RATIO = 0.618033988749895  # its multiples modulo 1 are evenly spread, so shares are accurate after few calls
 
 
+def live_or_retained(instances: Iterable[Instance]) -> list[Instance]:
+    return [each for each in instances if each.healthy or each._retained]
+
+
+def passing(instances: Iterable[Instance]) -> list[Instance]:
+    return [each for each in instances if each.status == "UP"]
+
+
 def traffic_rule(instances: Iterable[Instance]) -> list[Instance]:
-    """Returns the healthy instances, without the expired ones if the others can carry the load."""
-    healthy = [each for each in instances if each.healthy]
-    live = [each for each in healthy if not each.held]
-    return live if len(live) * MAX_LOAD_FACTOR >= len(healthy) else healthy
+    """Returns the live instances or, if there are none, those that self-preservation retains."""
+    candidates = live_or_retained(instances)
+    return [each for each in candidates if not each.held] or candidates
 
 
 class Choice:
@@ -160,9 +164,7 @@ class Balancer:
         ejected = set(failing[: len(eligible) // 2])
         working = [each for each in eligible if each.lease_id not in ejected]
         nearby = [each for each in working if self._zone and each.zone == self._zone and each.healthy] or working
-        if all(each.held for each in nearby) and not all(each.held for each in working):
-            nearby = working  # expired instances must not keep calls away from live ones
-        self._stages = [nearby, working, eligible, [each for each in known if each.healthy]]
+        self._stages = [nearby, working, eligible, live_or_retained(known)]
         picker = Picker(nearby, now)
         picker.valid_until = min([picker.valid_until, *until.values()])
         return picker

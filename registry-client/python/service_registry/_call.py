@@ -1,7 +1,5 @@
 """The attempts of one call, which `View.call` and the adapters for HTTP clients share."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import sys
@@ -25,7 +23,7 @@ class Call:
         self.choice = choice
         self._balancer = balancer
         self._tried: list[str] = []
-        self._outer = sys.exc_info()[1]
+        self._outer = sys.exception()
         self._started = time.monotonic()
 
     def url(self, scheme: str, path: str) -> str:

@@ -1,12 +1,13 @@
 """Connections to a host name that may have several addresses, of which any may hang."""
 
-from __future__ import annotations
-
+import random
 import socket
 import time
 from collections.abc import Callable
 from http.client import HTTPConnection, HTTPSConnection
 from typing import Any
+
+jitter = random.SystemRandom()  # differs between processes, even if the application sets a seed
 
 
 class AddressOrder:

@@ -1,24 +1,19 @@
 """Reads tokens and certificates. Error messages never quote their content."""
 
-from __future__ import annotations
-
 import os
 import re
 import ssl
 from collections.abc import Callable
-from typing import Generic, TypeVar
 
 from ._log import log
 from ._model import is_word
-
-T = TypeVar("T")
 
 MAX_FILE_BYTES = 4 << 20  # all public root CAs together take about 250 KB
 IN_JSON = r'"(?:access_)?token"\s*:\s*"([^"\\]*)"'
 ASSIGNED = r"(?im)^(?:export |set |\$env:)?(?:\w+[_.])?token[ \t]*(?:=|: )(.*?)(?:[ \t]#.*)?$"
 
 
-class Reloaded(Generic[T]):
+class Reloaded[T]:
     """A value that is loaded again if its files change. Until that succeeds, the previous value stays in use.
 
     `kind` returns anything else on which the value depends.
@@ -49,15 +44,17 @@ class Reloaded(Generic[T]):
 
 
 def read_text(name: str, path: str) -> str:
-    """Reads ASCII text without indentation and blank lines. Dropping the other bytes also decodes UTF-16."""
+    """Reads the ASCII characters of a UTF-8 file, without indentation and blank lines."""
     try:
         with open(path, "rb") as file:
-            content = file.read(MAX_FILE_BYTES)
+            text = file.read(MAX_FILE_BYTES).decode(errors="replace")
     except OSError as error:
         if re.search(r"reg_.+_[0-9a-f]{64}|eyJ[\w-]+\.eyJ|-----BEGIN", path):
             raise ValueError(f"{name}: a token or PEM text (expected: the path of a file)") from None
         raise ValueError(f"{name}: cannot read {path}: {error.strerror}") from None
-    return re.sub(r"\s*[\r\n]\s*", "\n", re.sub(rb"[^\t\r\n -~]", b"", content).decode()).strip()
+    if "\ufffd" in text or "\0" in text:  # UTF-16 without a byte order mark has NUL characters
+        raise ValueError(f"{name}: {path} is not UTF-8 (expected: a file saved as UTF-8)")
+    return re.sub(r"\s*[\r\n]\s*", "\n", re.sub(r"[^\t\r\n -~]", "", text)).strip()
 
 
 def extract_token(name: str, text: str) -> str:

@@ -3,8 +3,6 @@
 Python's fork hooks are not enough: uWSGI forks in C without running them, and gevent's threads survive a fork.
 """
 
-from __future__ import annotations
-
 import _thread
 import math
 import os
@@ -53,8 +51,12 @@ def start_thread(name: str, run: Callable[[], None]) -> None:
         threading.Thread(target=run, name=name, daemon=True).start()
 
 
+def has_threads() -> bool:
+    return bool(getattr(sys.modules.get("uwsgi"), "has_threads", True))
+
+
 def require_threads() -> None:
-    if not getattr(sys.modules.get("uwsgi"), "has_threads", True):
+    if not has_threads():
         raise RuntimeError("views and registrations need threads, which uWSGI has disabled; set --enable-threads")
 
 

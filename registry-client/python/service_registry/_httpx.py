@@ -1,7 +1,5 @@
 """The implementation of the transports for HTTPX and its fork httpx2. Imports neither: only one may be installed."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Iterator
 from typing import Any
 
@@ -23,7 +21,7 @@ class Sender:
         self.response_body = type("ResponseBody", (_ResponseBody, *streams), {})
 
     def send(self, view: View, base: Any, request: Any) -> Any:
-        if request.url.host != view.service.lower():
+        if request.url.host != view._host:
             return base.handle_request(request)
         try:
             exchange = _Exchange(self, view._begin(), request)
@@ -37,7 +35,7 @@ class Sender:
                     raise
 
     async def asend(self, view: View, base: Any, request: Any) -> Any:
-        if request.url.host != view.service.lower():
+        if request.url.host != view._host:
             return await base.handle_async_request(request)
         try:
             exchange = _Exchange(self, await view._abegin(), request)

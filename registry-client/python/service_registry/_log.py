@@ -1,7 +1,5 @@
 """The library's logger. A background thread calls its handlers, so that a blocked one cannot stop renewals."""
 
-from __future__ import annotations
-
 import atexit
 import contextlib
 import logging

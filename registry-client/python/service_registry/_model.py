@@ -1,7 +1,5 @@
 """The values that the library accepts and returns, and their JSON encoding."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Mapping, Sequence
@@ -11,6 +9,7 @@ from urllib.parse import SplitResult, urlsplit
 
 Json = dict[str, Any]
 Status = Literal["STARTING", "UP", "DOWN", "OUT_OF_SERVICE", "DRAINING"]
+CLAIM = re.compile("[a-z0-9_-]+")
 
 
 class RegistryError(Exception):
@@ -46,6 +45,14 @@ def require_name(name: str, value: object, shortest: int = 1, longest: int = 255
     require(valid, name, value, f"{shortest} to {longest} characters of A-Z a-z 0-9 . _ -")
 
 
+def split_service(service: str, default_namespace: str = "") -> tuple[str, str]:
+    """Returns the namespace and the name of SERVICE or NAMESPACE/SERVICE."""
+    parts = service.split("/", 1) if isinstance(service, str) else [service]
+    for part in parts:
+        require_name("service", part)
+    return parts[0] if len(parts) > 1 else default_namespace, parts[-1]
+
+
 def is_word(value: object, longest: int) -> bool:
     return isinstance(value, str) and len(value) <= longest and bool(re.fullmatch("[!-~]+", value))
 
@@ -67,10 +74,11 @@ def host_port(host: str, port: int | str) -> str:
 
 @dataclass(frozen=True)
 class InstanceSpec:
-    """An instance to register. Times are in seconds.
+    """An instance to register. Times are in seconds, and `service` may be NAMESPACE/SERVICE.
 
     `uri` is the address at which callers reach the instance, and `endpoints` has further ones by name. `id` defaults to
     the host and port of `uri`. During `warmup`, callers raise the instance's share of calls to its full `weight`.
+    It claims the `exclusive_tags`, each of which the registry gives to one passing instance at a time.
     """
 
     service: str
@@ -84,9 +92,10 @@ class InstanceSpec:
     endpoints: Mapping[str, str] = field(default_factory=dict)
     ttl: float = 15
     warmup: float = 0
+    exclusive_tags: Sequence[str] = ()
 
     def __post_init__(self) -> None:
-        require_name("service", self.service)
+        split_service(self.service)
         url = parse_url("uri", self.uri)
         require(url.hostname not in ("0.0.0.0", "::"), "uri", self.uri, "an address that callers can reach")
         object.__setattr__(self, "id", self.id or url.netloc.rpartition("@")[2])
@@ -99,6 +108,10 @@ class InstanceSpec:
         valid = isinstance(self.tags, (list, tuple)) and all(is_word(tag, 128) for tag in self.tags)
         require(valid and len(self.tags) <= 64, "tags", self.tags, "a list of up to 64 words")
         object.__setattr__(self, "tags", tuple(self.tags))
+        claims = self.exclusive_tags
+        valid = isinstance(claims, (list, tuple)) and all(is_word(tag, 63) and CLAIM.fullmatch(tag) for tag in claims)
+        require(valid and len(claims) <= 8, "exclusive_tags", claims, "a list of up to 8 words of a-z 0-9 _ -")
+        object.__setattr__(self, "exclusive_tags", tuple(claims))
         for name, entries in ("metadata", self.metadata), ("endpoints", self.endpoints):
             require(isinstance(entries, Mapping), name, entries, "a mapping")
             object.__setattr__(self, name, dict(entries))
@@ -121,6 +134,7 @@ def encode_spec(spec: InstanceSpec) -> Json:
         "weight": spec.weight,
         "zone": spec.zone,
         "tags": spec.tags,
+        **({"exclusive_tags": spec.exclusive_tags} if spec.exclusive_tags else {}),
         "metadata": {**spec.metadata, **({"registry-warmup-millis": str(warmup)} if warmup else {})},
         "lease": {"ttl_millis": round(spec.ttl * 1000)},
     }
@@ -145,8 +159,10 @@ class Instance:
     tags: tuple[str, ...]
     metadata: Mapping[str, str] = field(hash=False)
     lease_id: str
+    _claims: tuple[str, ...] = field(repr=False)  # it holds those that are among its tags
     _ttl: float = field(repr=False)
     _withdrawn: bool = field(repr=False)  # taken out of rotation on purpose
+    _retained: bool = field(repr=False)  # held, and healthy if no instance is live
     _warmup: float = field(repr=False)
     _warmup_start: float = field(repr=False, compare=False)  # in time.monotonic()
 
@@ -170,8 +186,13 @@ def decode_instance(data: Json, header: Json) -> Instance:
         tags=tuple(spec["tags"]),
         metadata=spec["metadata"],
         lease_id=data["lease_id"],
+        _claims=tuple(spec.get("exclusive_tags", ())),
         _ttl=int(spec["lease"].get("ttl_millis", 0)) / 1000,
         _withdrawn="override" in data or spec["status"].endswith(("STARTING", "DRAINING", "OUT_OF_SERVICE")),
+        _retained=data["held"]
+        and spec["status"] == "REPORTED_STATUS_UP"
+        and not data.get("override")
+        and all(check["status"] != "CHECK_STATUS_CRITICAL" for check in spec.get("checks", ())),
         _warmup=int(warmup.get("duration_millis", 0)) / 1000,
         _warmup_start=time.monotonic() - max(0, registry_time - int(warmup.get("started_at_millis", 0))) / 1000,
     )

@@ -1,7 +1,5 @@
 """Determines what happened to a call from its response or exception, without importing the HTTP clients."""
 
-from __future__ import annotations
-
 import errno
 import re
 import socket

@@ -1,7 +1,5 @@
 """Translates the redirects of an instance for a client that knows only the name of the service."""
 
-from __future__ import annotations
-
 from urllib.parse import SplitResult, urljoin, urlsplit
 
 

@@ -1,20 +1,22 @@
 """Keeps one instance registered."""
 
-from __future__ import annotations
-
+import atexit
 import dataclasses
 import math
 import threading
 import time
 import uuid
+import weakref
 from collections.abc import Callable, Mapping
 from typing import Literal
+from urllib.parse import urlencode
 
-from . import _fork
+from . import _crash, _fork
+from ._connection import jitter
 from ._log import flush_log, log
-from ._model import InstanceSpec, Json, RegistryError, Status, encode_spec
+from ._model import InstanceSpec, Json, RegistryError, Status, encode_spec, require
 from ._resource import Resource, notify
-from ._transport import MAX_DELAY, MAX_TIMEOUT, MIN_TIMEOUT, Retry, Transport, jitter, segment
+from ._transport import MAX_DELAY, MAX_TIMEOUT, MIN_TIMEOUT, Retry, Transport, segment
 
 RegistrationState = Literal["registering", "registered", "replaced", "rejected", "closed"]
 
@@ -23,6 +25,9 @@ MAX_DRAIN_TIME = 5  # if the registry does not confirm it
 MAX_CLOSE_TIME = 5
 MAX_STOPPING_DELAY = 1
 RECLAIM_INTERVAL = 5
+MAX_REASON_LENGTH = 255
+
+_registrations: weakref.WeakSet[Registration] = weakref.WeakSet()
 
 
 def renewal_delay(delay: float, wall_time: float) -> float:
@@ -53,6 +58,7 @@ class Registration(Resource):
         self._changed = threading.Condition()
         self._unconfirmed: Json = {}  # the updated fields; replaced, never modified
         self._drained_at = self._close_by = math.inf
+        self._crash = ""  # its reason
         # Only the thread uses the remaining fields.
         self._retry = Retry(transport, self._name)
         # Two hung nodes must not use up a short TTL.
@@ -63,6 +69,7 @@ class Registration(Resource):
         self._due = self._expires_at = 0.0
         self._thread = threading.Thread(target=self._run, name="registry-registration", daemon=True)
         _fork.tracked.add(self)
+        _registrations.add(self)
         self._thread.start()
 
     def wait(self, timeout: float | None = 30) -> None:
@@ -97,12 +104,18 @@ class Registration(Resource):
         """Sets the status DRAINING, and blocks until callers have had time to notice: two to five seconds."""
         _fork.check()
         with self._changed:
-            self._change({"status": "DRAINING"})
-            while self.state == "registered" and 0 < (left := self._drained_at - time.monotonic()) < math.inf:
+            self._start_draining()
+            while self.state == "registered" and not self._crash:
+                if not 0 < (left := self._drained_at - time.monotonic()) < math.inf:
+                    break
                 self._changed.wait(left)
 
     def close(self) -> None:
-        """Drains the instance, and deregisters it. If that fails for five seconds, the lease is left to expire."""
+        """Drains the instance, and deregisters it. If that fails for five seconds, the lease is left to expire.
+
+        If an exception or a failing `sys.exit` has led here, through `with`, `finally` or `except`, it reports a crash.
+        """
+        self._note_crash(_crash.of_closing_caller())
         self._start_closing()
         if self.state != "closed" and threading.current_thread() is not self._thread:
             self._thread.join(self._close_by - time.monotonic())
@@ -110,6 +123,22 @@ class Registration(Resource):
                 log.warning("%s was not removed, and will expire: %s", self._name, self.error or "no response")
                 flush_log()  # a server's worker may exit without running atexit
         self._transition("closed")
+
+    def close_as_crashed(self, reason: str) -> None:
+        """Deregisters the instance at once, as a loss. The history of its service shows the reason."""
+        require(isinstance(reason, str) and reason, "reason", reason, "a text such as 'the disk is full'")
+        self._note_crash(reason)
+        self.close()
+
+    def _note_crash(self, reason: str) -> None:
+        _fork.check()
+        with self._changed:
+            self._crash = self._crash or reason[:MAX_REASON_LENGTH]
+            self._changed.notify_all()
+
+    def _start_draining(self) -> None:
+        if not self._crash:
+            self._change({"status": "DRAINING"})
 
     def _abandon(self) -> None:
         """Stops the renewals, but leaves the instance registered. Waits, so that no request follows."""
@@ -242,8 +271,19 @@ class Registration(Resource):
                 self._changed.notify_all()
 
     def _deregister(self) -> None:
-        with self._retry.request("DELETE", f"{self._path}?lease_id={self.lease_id}"):
-            self._transition("closed")
+        path, crash = f"{self._path}?lease_id={self.lease_id}", self._crash
+        query = "&" + urlencode({"crashed": "true", "reason": crash}, errors="replace") if crash else ""
+        try:
+            with self._retry.request("DELETE", path + query) as response:
+                recorded = response.get("reason_recorded")
+        except RegistryError as error:
+            if not crash or error.reason != "INVALID_FIELD":
+                raise
+            with self._retry.request("DELETE", path):  # a node of release 1.3 rejects the parameters
+                recorded = False
+        if crash and not recorded:
+            log.warning("%s has crashed, but a cluster before release 2.0 records a planned stop", self._name)
+        self._transition("closed")
 
     def _request_id(self) -> Json:
         # lowest_unanswered makes the registry reject earlier requests that arrive late.
@@ -261,3 +301,14 @@ class Registration(Resource):
     def _after_fork(self) -> None:
         self._changed = threading.Condition()
         self.state = "closed"
+
+
+@atexit.register
+def _report_uncaught_exception() -> None:
+    if reason := _crash.of_main_thread():
+        registrations = list(_registrations)
+        for each in registrations:  # first for all, so that their waiting times overlap
+            each._note_crash(reason)
+            each._start_closing()
+        for each in registrations:
+            each.close()

@@ -1,7 +1,5 @@
 """The registration of a server with several workers, which a supervising process owns."""
 
-from __future__ import annotations
-
 import math
 import time
 
@@ -20,7 +18,7 @@ class ServerRegistration:
     def __init__(self, client: Client, spec: InstanceSpec) -> None:
         self._client, self._spec = client, spec
         self._registration: Registration | None = None
-        self._key = ("", "", "")  # of the registration
+        self._key = ("", "")  # of the registration
         self._starting = True
         self._down_at = math.inf
 
@@ -42,12 +40,14 @@ class ServerRegistration:
         if self._registration:
             self._registration.drain()
 
-    def close(self) -> None:
+    def close(self, crash: str = "") -> None:
+        """`crash` is the reason if the server has failed."""
         if self._registration:
+            self._registration._note_crash(crash)
             self._registration.close()
 
     def _register(self) -> None:
-        previous, key = self._registration, (self._client.namespace, self._spec.service, self._spec.id)
+        previous, key = self._registration, (self._client._path(self._spec.service), self._spec.id)
         if previous and key == self._key:
             previous._abandon()  # the new registration replaces it in one step, so the instance stays listed
         self._registration, self._key = self._client.register(self._spec), key

@@ -1,24 +1,23 @@
 """HTTP requests to the nodes, and the policy for retrying them."""
 
-from __future__ import annotations
-
 import json
 import math
 import os
-import random
 import socket
 import ssl
 import time
 import weakref
+from collections import defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from http.client import BadStatusLine, HTTPConnection, HTTPException, HTTPResponse
 from urllib.parse import SplitResult, quote
 
 from . import _fork
-from ._connection import AddressOrder, NodeConnection, TlsNodeConnection
+from ._connection import AddressOrder, NodeConnection, TlsNodeConnection, jitter
 from ._log import log
-from ._model import Json, RegistryError
+from ._members import MemberList, Members, decode_members
+from ._model import Json, RegistryError, split_service
 
 MIN_TIMEOUT = 2.0  # short enough to try several nodes within a TTL
 MAX_TIMEOUT = 30.0
@@ -31,8 +30,6 @@ MAX_IDLE_CONNECTIONS = 4
 MAX_MESSAGE_BYTES = 256 << 20  # enough for a lookup of 100,000 instances
 
 NOT_HTTP = "no HTTP/1.1 response (expected: the HTTP port of a node, not its gRPC port)"
-
-jitter = random.SystemRandom()  # differs between processes, even if the application sets a seed
 
 
 def segment(name: str) -> str:
@@ -88,21 +85,27 @@ class ProcessService:
 
     @classmethod
     def adopt(cls, service: str) -> None:
-        cls.name = cls.name or service
+        cls.name = cls.name or split_service(service)[1]
 
 
 class Transport:
     """The nodes, credentials and idle connections of one client. Thread-safe."""
 
-    def __init__(self, nodes: list[SplitResult], token: Callable[[], str], tls: Callable[[], ssl.SSLContext | None]):
-        self.nodes = jitter.sample(nodes, len(nodes))
-        self.preferred = 0
+    def __init__(
+        self,
+        nodes: list[SplitResult],
+        allowed: Callable[[SplitResult], bool],
+        token: Callable[[], str],
+        tls: Callable[[], ssl.SSLContext | None],
+    ) -> None:
+        """`allowed` returns true for the URLs to which the credentials may be sent."""
+        self.members = Members(nodes, self._list_members, allowed)
         self.service = ""  # configured, or else that of the first registration
         self.outage = Outage()
-        self.orders = {node: AddressOrder() for node in nodes}
+        self.orders: defaultdict[SplitResult, AddressOrder] = defaultdict(AddressOrder)
         self._token = token
         self._tls = tls
-        self._idle: dict[SplitResult, list[NodeConnection]] = {node: [] for node in nodes}
+        self._idle: defaultdict[SplitResult, list[NodeConnection]] = defaultdict(list)
         self._sockets: weakref.WeakSet[socket.socket] = weakref.WeakSet()
         _fork.tracked.add(self)
 
@@ -158,16 +161,22 @@ class Transport:
         return response
 
     def close_idle(self) -> None:
-        for connections in self._idle.values():
+        for connections in list(self._idle.values()):
             with suppress(IndexError):
                 while True:
                     connections.pop().close()
+
+    def _list_members(self, node: SplitResult) -> MemberList:
+        retry = Retry(self, "The poll of the members")
+        with retry.attempt(node):
+            response = self.request(node, retry, "GET", "/v1/members?without_status=true", None)
+            return decode_members(response, node.scheme)
 
     def _after_fork(self) -> None:
         for inherited in list(self._sockets):
             with suppress(OSError, ValueError):  # it may be closed, for which gevent raises ValueError
                 os.close(inherited.detach())  # sends nothing, so the parent's connection is unaffected
-        self._idle = {node: [] for node in self.nodes}
+        self._idle = defaultdict(list)
         self.outage.end()
 
 
@@ -182,25 +191,24 @@ class Retry:
         self.max_delay = MAX_DELAY
         self._transport = transport
         self._task = task
-        self._index = 0
+        self._node = transport.members.next(None)  # of the latest attempt
         self._address = ""  # the IP address of the latest attempt, if it has connected
         self._failing_since = 0.0
         self._warned_at = -math.inf
 
     @contextmanager
-    def attempt(self) -> Iterator[SplitResult]:
-        """Yields the next node, and converts network errors and malformed responses to RegistryError."""
-        nodes = self._transport.nodes
-        self._index = (self._index + 1) % len(nodes) if self.failures else self._transport.preferred
+    def attempt(self, node: SplitResult | None = None) -> Iterator[SplitResult]:
+        """Yields this node or the next one, and converts network errors and malformed responses to RegistryError."""
+        self._node = node or self._transport.members.next(self._node if self.failures else None)
         self.timeout = min(self.timeout, self.max_timeout)
         self._address = ""
         try:
-            yield nodes[self._index]
+            yield self._node
         except (OSError, HTTPException, ValueError, LookupError, TypeError, AttributeError) as error:
-            if isinstance(error, socket.timeout):
+            if isinstance(error, TimeoutError):
                 self.timeout *= 2
             cause = NOT_HTTP if type(error) is BadStatusLine else repr(error)
-            raise RegistryError("UNREACHABLE", f"{nodes[self._index].geturl()}: {cause}") from error
+            raise RegistryError("UNREACHABLE", f"{self._node.geturl()}: {cause}") from error
 
     @contextmanager
     def request(self, method: str, path: str, body: Json | None = None) -> Iterator[Json]:
@@ -215,8 +223,9 @@ class Retry:
 
     def succeeded(self) -> None:
         self._transport.outage.end()
+        self._transport.members.on_response()
         if self.failures:
-            self._transport.preferred = self._index
+            self._transport.members.prefer(self._node)
         if self._warned_at > -math.inf:
             log.info("%s has recovered", self._task)
         self.failures, self._warned_at = 0, -math.inf
@@ -233,10 +242,12 @@ class Retry:
         if lasting and now - self._warned_at >= WARN_INTERVAL:
             log.warning("%s is failing, and is being retried: %s", self._task, error)
             self._warned_at = now
-        rounds, rest = divmod(self.failures, len(self._transport.nodes))
+        rounds, rest = divmod(self.failures, len(self._transport.members.urls))
         node_failed = error.transient and error.status != 429
+        if node_failed:
+            self._transport.members.on_failure()
         if node_failed and self._address:
-            self._transport.orders[self._transport.nodes[self._index]].avoid(self._address)
+            self._transport.orders[self._node].avoid(self._address)
         self.all_nodes_failed = node_failed and not rest and self.failures >= MIN_OUTAGE_FAILURES
         if self.all_nodes_failed:
             self._transport.outage.begin()

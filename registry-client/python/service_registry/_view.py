@@ -1,7 +1,5 @@
 """A live copy of the instances of one service."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import math
@@ -11,19 +9,17 @@ import time
 from collections.abc import Awaitable, Callable, Collection
 from contextlib import closing, suppress
 from http.client import HTTPResponse
-from typing import TypeVar
 from urllib.parse import SplitResult
 
 from . import _fork
 from ._balancer import Balancer, Choice, traffic_rule
 from ._call import Call
+from ._connection import jitter
 from ._log import log
-from ._model import Instance, NoInstanceError, RegistryError
+from ._model import Instance, NoInstanceError, RegistryError, split_service
 from ._resource import Resource, notify
-from ._transport import MIN_TIMEOUT, Retry, Transport, decode_error, jitter
+from ._transport import MIN_TIMEOUT, Retry, Transport, decode_error
 from ._watch import Replica, read_events
-
-T = TypeVar("T")
 
 MAX_SILENCE = 15  # nodes send a message at least every five seconds
 MAX_AGE = 10  # a node whose data is older may be partitioned
@@ -41,13 +37,20 @@ class View(Resource):
     """
 
     def __init__(
-        self, transport: Transport, service: str, path: str, zone: str, on_change: Callable[[View], object] | None
+        self,
+        transport: Transport,
+        service: str,
+        path: str,
+        replica: Replica,
+        zone: str,
+        on_change: Callable[[View], object] | None,
     ) -> None:
         self.service = service
+        self._host = split_service(service)[1].lower()  # in the URLs that the adapters send to its instances
         self._stale = True
         self._error: RegistryError | None = None
         self._transport, self._path, self._zone, self._on_change = transport, path, zone, on_change
-        self._replica = Replica()
+        self._replica = replica
         self._balancer = Balancer(zone, [])
         self._changed = threading.Condition()
         self._synced = self._closed = False
@@ -97,11 +100,14 @@ class View(Resource):
         if choice := self._balancer.choose(exclude):
             return choice
         statuses = sorted({each.status for each in self._balancer.instances})
-        why = f"known statuses: {statuses}, {len(exclude)} excluded" if statuses else "none is registered or matches"
+        none = "none is passing" if self._replica.passing_only else "none is registered or matches"
+        if elsewhere := ", ".join(self._replica.elsewhere):
+            none += f"; a service of that name exists in another namespace: {elsewhere}"
+        why = f"known statuses: {statuses}, {len(exclude)} excluded" if statuses else none
         cause = why if self._synced else self._error or "the registry has not responded yet"
         raise NoInstanceError("NO_INSTANCE", f"no instance of {self.service} can be called: {cause}")
 
-    def call(self, request: Callable[[Instance], T], *, repeat: bool = True) -> T:
+    def call[T](self, request: Callable[[Instance], T], *, repeat: bool = True) -> T:
         """Waits for the first snapshot, calls `request` with a chosen instance, and reports the result.
 
         If no connection was made, `request` is repeated with up to two other instances, unless it has sent a stream or
@@ -121,7 +127,7 @@ class View(Resource):
                 call.returned(result)
                 return result
 
-    async def acall(self, request: Callable[[Instance], Awaitable[T]], *, repeat: bool = True) -> T:
+    async def acall[T](self, request: Callable[[Instance], Awaitable[T]], *, repeat: bool = True) -> T:
         """Like `call`, for a coroutine. Never blocks the event loop."""
         call = await self._abegin()
         while True:
@@ -285,7 +291,7 @@ class View(Resource):
                 continue
             self._transport.outage.end()  # even if the data is stale
             if changed := self._replica.expire() or kind != "bookmark":
-                self._balancer.replace(sorted(self._replica.instances.values(), key=lambda each: each.id))
+                self._balancer.replace(self._replica.sorted())
             self._synced, self._updated_at = True, time.monotonic()
             stale = int(message.get("header", {}).get("age_millis", 0)) > MAX_AGE * 1000
             self._set_state(stale, self._error if stale else None)
@@ -311,7 +317,7 @@ class View(Resource):
 
     def _after_fork(self) -> None:
         self._changed = threading.Condition()
-        self._balancer = Balancer(self._zone, sorted(self._replica.instances.values(), key=lambda each: each.id))
+        self._balancer = Balancer(self._zone, self._replica.sorted())
         if self._watcher:
             self._stopped_at = _fork.forked_at
         self._watcher, self._stale, self._socket = None, True, None

@@ -1,7 +1,5 @@
 """Registers a gunicorn server. The master process owns the registration, so workers can come and go."""
 
-from __future__ import annotations
-
 import mmap
 import os
 import signal
@@ -11,7 +9,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from . import Client, InstanceSpec
+from . import Client, InstanceSpec, _crash
 from ._server import POLL_INTERVAL, ServerRegistration
 from ._transport import ProcessService
 
@@ -46,8 +44,10 @@ def hooks(client: Client, spec: InstanceSpec) -> tuple[Hook, Hook, Hook]:
         worker.notify = first_heartbeat
 
     def on_exit(arbiter: Any) -> None:
+        # gunicorn calls this hook while it handles a HaltServer, as after a worker has failed to boot.
+        crash = _crash.of_exit_code(getattr(sys.exception(), "exit_status", 0))
         for master in _masters:
-            master.close()
+            master.close(crash)
 
     return when_ready, post_worker_init, on_exit
 
@@ -71,6 +71,7 @@ class _Master:
         self.generation = generation
         self._arbiter, self._index = arbiter, index
         self._draining = self._exiting = self._finished = False
+        self._crash = ""
         # gunicorn has no hook before it closes its sockets, and `hooks` does not return the one for a reload.
         self._handle_term, arbiter.handle_term = arbiter.handle_term, self._on_term
         self._load_configuration, arbiter.app.reload = arbiter.app.reload, self._on_reload
@@ -78,8 +79,8 @@ class _Master:
             self._check_workers, arbiter.murder_workers = arbiter.murder_workers, self._run_event_loop
         _start_native_thread(self._run)
 
-    def close(self) -> None:
-        self._exiting = True
+    def close(self, crash: str) -> None:
+        self._crash, self._exiting = crash, True
         while not self._finished:
             time.sleep(POLL_INTERVAL)
 
@@ -112,13 +113,14 @@ class _Master:
                     server.reload(generation.client, generation.spec)
                 server.poll(bool(generation.started[0]))
                 time.sleep(POLL_INTERVAL)
-            server.drain()
+            if not self._exiting:
+                server.drain()
             if not self._exiting:
                 self._arbiter.handle_term = self._handle_term
                 os.kill(self._arbiter.pid, signal.SIGTERM)
             while not self._exiting:
                 time.sleep(POLL_INTERVAL)
-            server.close()
+            server.close(self._crash)
         finally:
             self._finished = True
 

@@ -1,7 +1,5 @@
 """Lets an HTTPX client call a service by its name, as in http://payments/price."""
 
-from __future__ import annotations
-
 import httpx
 
 from . import View

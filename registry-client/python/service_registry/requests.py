@@ -1,7 +1,5 @@
 """Lets a session of requests call a service by its name, as in http://payments/price."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 from urllib.parse import urlsplit
@@ -41,7 +39,7 @@ class Adapter(HTTPAdapter):
         proxies: Any = None,
     ) -> requests.Response:
         url = urlsplit(request.url or "")
-        if url.hostname != self._view.service.lower():
+        if url.hostname != self._view._host:
             return super().send(request, stream, timeout, verify, cert, proxies)
         if isinstance(request.body, _Upload):
             raise requests.exceptions.UnrewindableBodyError(READ_ONCE, request=request)

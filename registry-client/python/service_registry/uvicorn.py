@@ -3,8 +3,6 @@
 ASGI lifespan events are unsuitable: uvicorn sends them before it listens, and after it has stopped listening.
 """
 
-from __future__ import annotations
-
 import asyncio
 import socket
 

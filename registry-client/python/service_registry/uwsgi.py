@@ -3,8 +3,6 @@
 A parent process owns the registration, because uWSGI's master runs no Python code before it stops its workers.
 """
 
-from __future__ import annotations
-
 import os
 import secrets
 import signal
@@ -15,8 +13,8 @@ from collections.abc import Sequence
 from contextlib import ExitStack, suppress
 from pathlib import Path
 
-from . import Client, InstanceSpec
-from ._model import require
+from . import Client, InstanceSpec, _crash
+from ._model import require, split_service
 from ._server import MAX_SHUTDOWN_TIME, POLL_INTERVAL, ServerRegistration
 
 _TOUCH_INTERVAL = 3600  # keeps the state file from being removed as an old temporary file
@@ -36,7 +34,8 @@ def run(command: Sequence[str], client: Client, spec: InstanceSpec) -> int:
             stack.callback(signal.signal, number, signal.signal(number, lambda received, _: signals.append(received)))
         state = _create_state_file(stack.enter_context(tempfile.TemporaryDirectory(prefix="service-registry-")))
         stack.callback(server.close)
-        environment = {"REGISTRY_REPORTED_SERVICE": client._transport.service or spec.service, **os.environ}
+        reported = client._transport.service or split_service(spec.service)[1]
+        environment = {"REGISTRY_REPORTED_SERVICE": reported, **os.environ}
         process = subprocess.Popen([*command, *_options(state)], env=environment)
         stack.callback(_stop, process)
         started = False
@@ -51,6 +50,8 @@ def run(command: Sequence[str], client: Client, spec: InstanceSpec) -> int:
             time.sleep(POLL_INTERVAL)
         if process.poll() == 0 and not started and not signals:
             raise RuntimeError("uWSGI has exited before it accepted requests; do not use its option daemonize")
+        if not signals and (crash := _crash.of_exit_code(process.poll() or 0)):
+            server.close(crash)
         server.drain()
     return process.returncode
 

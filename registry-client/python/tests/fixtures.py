@@ -8,6 +8,7 @@ import threading
 import time
 import unittest
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from urllib.parse import parse_qsl, urlsplit
 
 from service_registry import Client
 
@@ -115,6 +116,9 @@ class Registry(Server):
 
 class RegistryHandler(Handler):
     def do_GET(self):
+        if self.path.startswith("/v1/members"):
+            header = {**HEADER, "node_id": "n1", "log_index": "1"}
+            return self.respond(json.dumps({"header": header, "members": []}))
         self.server.accepts_watches.wait()
         self.server.closed.wait(self.server.watch_delay)
         self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n")
@@ -142,9 +146,10 @@ class RegistryHandler(Handler):
         self.respond("{}")
 
     def do_DELETE(self):
-        self.server.events.append("deregister")
-        del self.server.instances[self.path.rpartition("=")[2]]
-        self.respond("{}")
+        query = dict(parse_qsl(urlsplit(self.path).query))
+        self.server.events.append(f"crashed: {query['reason']}" if "crashed" in query else "deregister")
+        del self.server.instances[query["lease_id"]]
+        self.respond(json.dumps({"reason_recorded": "crashed" in query}))
 
     def _event(self, kind, **message):
         self.wfile.write(f"event: {kind}\nid: 1\ndata: {json.dumps({kind: message})}\n\n".encode())

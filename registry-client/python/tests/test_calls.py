@@ -5,6 +5,7 @@ import io
 import signal
 import socket
 import ssl
+import threading
 import time
 from contextlib import closing
 from http.client import HTTPConnection
@@ -239,11 +240,19 @@ class OutcomeTest(RegistryTest):
             asyncio.current_task().cancel()  # takes effect in the next wait
             raise ConnectionRefusedError
 
+        async def cancelled(view):
+            ended = threading.Event()  # asyncio would not wait for a test connection that has already been made
+            with patch("socket.create_connection", side_effect=lambda *_: ended.wait() and Mock()):
+                try:
+                    await view.acall(refused)
+                finally:
+                    ended.set()
+
         def interrupted(view):
             with patch("socket.create_connection", side_effect=RuntimeError("the alarm of a framework")):
                 view.call(Mock(side_effect=ConnectionRefusedError))
 
-        self.assert_outcomes("failure", cancelled=lambda view: asyncio.run(view.acall(refused)), alarm=interrupted)
+        self.assert_outcomes("failure", cancelled=lambda view: asyncio.run(cancelled(view)), alarm=interrupted)
 
     def test_an_error_of_the_caller_is_not_counted(self):
         def with_a_full_pool(view):
@@ -292,7 +301,7 @@ class CancellationTest(RegistryTest):
         async def run():
             calls = [asyncio.ensure_future(view.acall(request)) for _ in delays]
             await asyncio.sleep(0)
-            for call, delay in zip(calls, delays):
+            for call, delay in zip(calls, delays, strict=True):
                 clock.monotonic.return_value += delay
                 call.cancel()
                 await asyncio.wait([call])

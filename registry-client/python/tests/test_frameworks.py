@@ -155,7 +155,7 @@ class ServerTest(RegistryTest):
         self.process.terminate()
         eventually(lambda: [status for _, status, _ in self.registry.listed()], ["DRAINING"])
         self.assertIn(self.process.wait(60), (0, -signal.SIGTERM))
-        self.assertEqual(self.registry.listed(), [])
+        self.assertEqual((self.registry.listed(), self.registry.events[-1]), ([], "deregister"))
         self.assertFalse("Traceback" in self.log(), self.log())
 
     def test_gunicorn_is_healthy_only_after_each_lifespan_start(self):
@@ -175,6 +175,21 @@ class ServerTest(RegistryTest):
         self.process.send_signal(signal.SIGHUP)
         eventually(self.registry.listed, [(f"http://127.0.0.1:{self.port}", "UP", 100)])
         self.stop()
+
+    def test_gunicorn_reports_workers_that_fail_to_boot_as_a_crash(self):
+        self.configure_gunicorn()
+        self.start(WSGI, "gunicorn", "app:app")
+        self.finish_start_up()
+        (self.directory / "app.py").write_text("raise ImportError")
+        self.process.send_signal(signal.SIGTTIN)  # adds a worker
+        self.assertEqual((self.process.wait(60), self.registry.events), (3, ["register", "crashed: exit code 3"]))
+
+    def test_uwsgi_reports_the_death_of_its_master_as_a_crash(self):
+        self.start_uwsgi("--pidfile", "pid")
+        self.finish_start_up()
+        os.kill(int((self.directory / "pid").read_text()), signal.SIGKILL)
+        self.process.wait(60)
+        self.assertEqual(self.registry.events, ["register", "crashed: signal SIGKILL (exit code 137)"])
 
     def check_gevent_with_preload(self, application):
         self.configure_gunicorn()

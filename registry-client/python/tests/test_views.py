@@ -24,6 +24,12 @@ def uris(view):
 
 
 class ViewTest(RegistryTest):
+    def test_a_blank_namespace_is_an_error(self):
+        with self.assertRaisesRegex(ValueError, "namespace"):
+            Client(namespace="")
+        with patch.dict(os.environ, REGISTRY_NAMESPACE=""), self.assertRaisesRegex(ValueError, "namespace"):
+            Client()
+
     def test_a_new_process_is_noticed_without_fork_hooks(self):
         view = self.view(OLD)
         registration = self.client.register(InstanceSpec("orders", OLD))

@@ -82,7 +82,8 @@ def start_callers() -> list[Caller]:
     options += ["--spring.application.name=orders", "--serviceregistry.registration.enabled=false"]
     launch("spring", *java("with-starter", "PaymentService"), *options)
 
-    Path("xds.json").write_text(registryctl("xds", "bootstrap", "--client", "java", "--address", ADDRESSES))
+    node = f"{Cluster.HOSTS['n1']}:7401"  # gRPC for Java cannot fail over between several addresses
+    Path("xds.json").write_text(registryctl("xds", "bootstrap", "--client", "java", "--address", node))
     grpc = Driver("xds", "env", "GRPC_XDS_BOOTSTRAP=xds.json", *java("grpc-xds", "XdsClient"))
 
     # Master-worker mode and SIGUSR2, as in HAProxy's systemd unit.

@@ -1,8 +1,8 @@
-"""Sends the same random steps to Consul 1.7.3 and to the registry, and compares their responses and watches.
+"""Sends the same random steps to Consul 1.7.3 and to the registry, and compares HTTP, watches and DNS.
 
-Each seed has two services, which take one step in each round. All seeds run at once, and share the events between the
-rounds: reloads, restarts, changes of whole nodes, and a lost quorum. comparison/consul_intended.py lists the
-differences that are no faults.
+Each seed has two services, which take one step in each round, and a fleet of 1 to 200 instances. All seeds run at once,
+and share the events between the rounds: reloads, restarts, changes of whole nodes, new sizes of the fleets, and a lost
+quorum. comparison/consul_intended.py and dns_intended.py list the differences that are no faults.
 
     SEEDS=1-50     the seeds, or a single one
     EVENTS=1       the seed of the events; by default the first of SEEDS
@@ -17,8 +17,8 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from comparison import consul_reads, pages
-from comparison.consul_intended import INTENDED
+from comparison import consul_dns, consul_intended, consul_reads, dns_intended, pages
+from comparison.consul_fleet import Fleet
 from comparison.consul_steps import Service
 from comparison.consul_systems import AGENTS, CALLERS, DIRECT, OPERATOR, SHARED, Systems
 from comparison.differences import Difference
@@ -29,16 +29,18 @@ from stage import perform, say
 
 EVENTS = int(os.environ.get("EVENTS", seeds()[0]))
 ROUNDS = int(os.environ.get("ROUNDS", "16"))
+QUERIES_PER_FLEET = 12
 
 
 class Comparison:
     def __init__(self) -> None:
-        self.judge = Judge(INTENDED)
+        self.judge = Judge(dns_intended.INTENDED + consul_intended.INTENDED)
         self.draw = random.Random(EVENTS)
         self.systems = Systems()
         targets = Targets()
         self.services = [Service(f"s{seed}-{name}", self.judge, targets) for seed in seeds() for name in ("web", "db")]
         self.readers = [consul_reads.ServiceReader(service) for service in self.services]
+        self.fleets = [Fleet(f"s{seed}-fleet", self.judge) for seed in seeds()]
 
     def run(self) -> None:
         self.compare("the start")
@@ -54,6 +56,7 @@ class Comparison:
         events: list[Callable[[], None]] = [partial(self.reload, first), partial(self.reload, second), self.outage]
         events += [partial(self.restart, first), partial(self.restart, second)]
         events += [partial(self.change_node, node) for node in (first, self.draw.choice([DIRECT, SHARED]))]
+        events += [self.resize_fleets] * 2
         later = events + [self.round] * (ROUNDS - ROUNDS // 3)
         self.draw.shuffle(later)
         return [partial(self.reload, first), partial(self.reload, second), *[self.round] * (ROUNDS // 3), *later]
@@ -109,12 +112,22 @@ class Comparison:
         self.judge.write(CALLERS[node][-1], "a change of a node", "PUT", end)
         self.compare(f"{end} on {node}")
 
+    def resize_fleets(self) -> None:
+        list(POOL.map(Fleet.resize, self.fleets))
+        self.judge.settle(
+            consul_dns.of_service(fleet.random, fleet.name, fleet.last_step)
+            for fleet in self.fleets
+            for _ in range(QUERIES_PER_FLEET)
+        )
+        sizes = [fleet.size for fleet in self.fleets]
+        say(f"compared fleets of {min(sizes)} to {max(sizes)} instances")
+
     def outage(self) -> None:
         self.judge.settle(reading(*reader.cached, "filling the caches") for reader in self.readers)
         self.systems.lose_quorum()
         list(POOL.map(lambda service: service.step(quorum=False), self.services))
         self.await_checks(list(AGENTS), in_catalog=False)
-        found = consul_reads.lists_without_quorum("a lost quorum")
+        found = consul_reads.lists_without_quorum(self.draw, "a lost quorum")
         for reader in self.readers:
             found += reader.without_quorum(f"a lost quorum and {reader.service.last_step}")
         self.judge.settle(found)

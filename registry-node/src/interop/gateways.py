@@ -72,7 +72,7 @@ class Situations:
             self.instances.kill(*hosts[:8])
             time.sleep(60)
         listed = self.node.rest(SERVICE)["instances"]
-        expect("the instances that self-preservation still lists as healthy", len(listed), 10)
+        expect("the healthy instances during self-preservation", len(listed), 2)
         self.add_lost("Eight of ten crash: lost calls of 6,000 in a minute", 60, traffic)
 
     def errors(self) -> None:

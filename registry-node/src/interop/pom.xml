@@ -9,8 +9,8 @@
   <packaging>pom</packaging>
 
   <properties>
-    <boot.version>4.2.0</boot.version>
-    <cloud.version>2026.0.0</cloud.version>
+    <boot.version>4.2.1</boot.version>
+    <cloud.version>2026.0.1</cloud.version>
     <reactive-gateway>spring-cloud-starter-gateway-server-webflux</reactive-gateway>
     <servlet-gateway>spring-cloud-starter-gateway-server-webmvc</servlet-gateway>
   </properties>
@@ -95,10 +95,10 @@
     </profile>
     <!-- The oldest generation that the starter supports. It also covers Spring Retry, which changes the blocking clients. -->
     <profile>
-      <id>boot-3.2</id>
+      <id>boot-3.4</id>
       <properties>
-        <boot.version>3.2.12</boot.version>
-        <cloud.version>2023.0.3</cloud.version>
+        <boot.version>3.4.7</boot.version>
+        <cloud.version>2024.0.2</cloud.version>
         <reactive-gateway>spring-cloud-starter-gateway</reactive-gateway>
         <servlet-gateway>spring-cloud-gateway-server-mvc</servlet-gateway>
       </properties>
@@ -176,7 +176,7 @@
         <dependency>
           <groupId>io.grpc</groupId>
           <artifactId>grpc-xds</artifactId>
-          <version>1.85.1</version>
+          <version>1.86.0</version>
         </dependency>
       </dependencies>
     </profile>
@@ -188,7 +188,7 @@
         <dependency>
           <groupId>org.kiwiproject</groupId>
           <artifactId>consul-client</artifactId>
-          <version>1.12.1</version>
+          <version>1.12.2</version>
         </dependency>
         <dependency>
           <groupId>com.ecwid.consul</groupId>
@@ -203,7 +203,7 @@
         <dependency>
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-simple</artifactId>
-          <version>2.0.18</version>
+          <version>2.0.20</version>
         </dependency>
       </dependencies>
     </profile>

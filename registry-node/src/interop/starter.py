@@ -108,7 +108,7 @@ def trial() -> None:
                 }
                 cluster.rest(f"{client}-{case}", "", "POST", {"instance": instance})
     for kind in CLIENTS:
-        for generation in "3.2", "4":
+        for generation in "3.4", "4":
             check(cluster, kind, generation)
 
 

@@ -1,4 +1,4 @@
-# Mount this file in /etc/grafana/provisioning/dashboards, and ../../registry.json in /var/lib/grafana/dashboards.
+# Mount this file in /etc/grafana/provisioning/dashboards, and ../../*.json in /var/lib/grafana/dashboards.
 apiVersion: 1
 
 providers:

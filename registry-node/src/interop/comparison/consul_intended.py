@@ -1,5 +1,6 @@
 """The intended differences from Consul. The reference page shows this list: run .ci/generate after a change."""
 import re
+from dataclasses import replace
 from typing import Any
 
 from comparison.differences import ABSENT, ORDER, Difference, Intended
@@ -23,7 +24,19 @@ def is_in_unmentioned_check(at: Difference) -> bool:
     return re.search("^_service_m|-(disk|up)$", at.row.get("CheckID", "")) is not None
 
 
+def is_filtered_by(at: Difference, field: str) -> bool:
+    """Returns true if only one agent lists an entry, under a filter that reads the field."""
+    is_list = at.asks(f"^GET agent/(services|checks).filter=.*{field}")
+    return is_list and len(at.path) == 2 and ABSENT in (at.real, at.ours)
+
+
+def listed_entry(at: Difference) -> Any:
+    return at.ours if at.real == ABSENT else at.real
+
+
 def concerns_tags_of_unmentioned_check(at: Difference) -> bool:
+    if is_filtered_by(at, "ServiceTags"):
+        return is_in_unmentioned_check(replace(at, row=listed_entry(at)))
     if at.field == "ServiceTags":
         return is_in_unmentioned_check(at)
     # The registry's watch fires at the registration, and Consul's may fire at a full sync in a later round.
@@ -55,6 +68,15 @@ INTENDED = [
         "500 in 1.7.3.",
         "404, as in later versions.",
         lambda at: at.asks("^PUT agent/check/pass/.*unknown") and (at.real, at.ours) == (500, 404),
+    ),
+    Intended(
+        "A deregistration of an unknown ID or node",
+        "200 in 1.7.3. Later versions return 404 on the agent endpoints.",
+        "404, also for `catalog/deregister`.",
+        lambda at: (
+            at.asks("^PUT (agent/(service|check)|catalog)/deregister")
+            and ((at.real, at.ours) == (200, 404) or (at.path, at.ours) == (("body",), ABSENT))
+        ),
     ),
     Intended(
         "`Datacenter` of a service",
@@ -110,8 +132,9 @@ INTENDED = [
     ),
     Intended(
         "Filters",
-        "In 1.7.3, `matches` is true for a missing key, and `is empty` fails for a string.",
-        "A missing key counts as an empty string, and `is empty` accepts strings.",
+        "In 1.7.3, `matches` is true for a missing key. `is empty` fails for a string, and `Connect.Native` in "
+        "`agent/services`.",
+        "A missing key counts as an empty string, and both filters work.",
         None,
     ),
     Intended(
@@ -157,10 +180,17 @@ INTENDED = [
         and ("fired for an index" in (at.real, at.ours) or "(override on shared" in at.during),
     ),
     Intended(
+        "An unchanged service with `EnableTagOverride`",
+        "The agent's periodic full sync may write it again, and watches then fire.",
+        "It is not written again.",
+        lambda at: "overridable tags" in at.during and (at.real, at.ours) == ("fired for an index", "silent"),
+    ),
+    Intended(
         "Overridden tags on the agent endpoints",
         "The agent shows them after its next full sync.",
         "They appear at once.",
-        lambda at: at.asks("^GET agent/") and at.field == "Tags" and at.row["EnableTagOverride"],
+        lambda at: (at.asks("^GET agent/") and at.field == "Tags" and at.row["EnableTagOverride"])
+        or (is_filtered_by(at, "Tags") and listed_entry(at).get("EnableTagOverride", False)),
     ),
     Intended(
         "Overridden tags after a reload",

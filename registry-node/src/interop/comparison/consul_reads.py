@@ -2,6 +2,7 @@
 import random
 from urllib.parse import quote
 
+from comparison import consul_dns
 from comparison.consul_steps import STATUSES, TAGS, Service
 from comparison.consul_systems import AGENTS, CALLERS, OPERATOR
 from comparison.judge import Observation, reading
@@ -23,6 +24,9 @@ SERVICE_CONDITIONS = [
     "{}EnableTagOverride == true",
     '{}Address == ""',
     "{}ID matches `-[01]$`",
+    "{}Weights.Warning != 1",
+    '{}Kind == ""',
+    "lan_ipv4 in {}TaggedAddresses",
 ]
 CHECK_CONDITIONS = [
     "{}Status == passing",
@@ -31,7 +35,11 @@ CHECK_CONDITIONS = [
     '{}Notes != ""',
     "maintenance in {}CheckID",
     "{}Node matches `^agent`",
+    "{}ServiceID matches `-1$`",
+    "web in {}ServiceName",
 ]
+# The catalog differs in these fields by intention, or gets them late.
+AGENT_CHECK_CONDITIONS = ["Type == ttl", "Type == http", "Type != maintenance", "slow in Output", "v1 in ServiceTags"]
 
 
 def condition(draw: random.Random, conditions: list[str]) -> str:
@@ -75,16 +83,24 @@ class ServiceReader:
     def observations(self, during: str) -> list[Observation]:
         if any(instance.is_overridden for instance in self.service.instances):
             during += ", with overridden tags"
+        elif any(instance.checks == "override" for instance in self.service.instances):
+            during += ", with overridable tags"
         found = [self.watch.since_last(during), *self.local(during, list(CALLERS))]
         found.append(reading(self.draw.choice(ALL_CALLERS), service_query(self.draw, self.service.name), during))
+        found += self.in_dns(during)
         if "external" in during:
+            found += consul_dns.of_node(self.draw, self.service.external_node, during)
             endpoint = self.draw.choice(["catalog/node", "catalog/node-services", "health/node"])
             found.append(reading(OPERATOR, f"{endpoint}/{self.service.external_node}", during))
         return found
 
     def without_quorum(self, during: str) -> list[Observation]:
         stale = reading(OPERATOR, f"health/service/{self.service.name}?stale", during)
-        return [stale, reading(*self.cached, during), *self.local(during, list(AGENTS))]
+        return [stale, reading(*self.cached, during), *self.local(during, list(AGENTS)), *self.in_dns(during)]
+
+    def in_dns(self, during: str) -> list[Observation]:
+        queries = [consul_dns.of_service, self.draw.choice([consul_dns.of_service, consul_dns.of_other_name])]
+        return [query(self.draw, self.service.name, during) for query in queries]
 
     def local(self, during: str, nodes: list[str]) -> list[Observation]:
         """Asks the agent API of an instance's host about it."""
@@ -94,7 +110,8 @@ class ServiceReader:
         instance = self.draw.choice(instances)
         paths = [f"service/{instance.id}", f"health/service/id/{instance.id}"]
         paths.append(f"health/service/name/{self.service.name}")
-        return [reading(self.draw.choice(CALLERS[instance.node]), "agent/" + self.draw.choice(paths), during)]
+        query = self.draw.choice(["", "", "?" + condition(self.draw, prefixed("", SERVICE_CONDITIONS))])
+        return [reading(self.draw.choice(CALLERS[instance.node]), f"agent/{self.draw.choice(paths)}{query}", during)]
 
 
 def lists(draw: random.Random, during: str) -> list[Observation]:
@@ -106,12 +123,19 @@ def lists(draw: random.Random, during: str) -> list[Observation]:
         of_services = condition(draw, prefixed("", SERVICE_CONDITIONS))
         of_checks = condition(draw, prefixed("", CHECK_CONDITIONS))
         paths = [f"catalog/node/{node}", f"health/node/{node}", "agent/services", "agent/checks"]
-        paths.append(draw.choice([f"catalog/node-services/{node}?{of_services}", f"agent/checks?{of_checks}"]))
-        found += [reading(draw.choice(callers), path, during) for path in paths]
+        paths += [f"catalog/node-services/{node}?{of_services}", f"health/node/{node}?{of_checks}"]
+        found += [reading(draw.choice(callers), path, during) for path in paths + filtered_agent_lists(draw)]
+        found += consul_dns.of_node(draw, node, during)
     return found
 
 
-def lists_without_quorum(during: str) -> list[Observation]:
+def filtered_agent_lists(draw: random.Random) -> list[str]:
+    of_services = prefixed("", SERVICE_CONDITIONS) + ["Service matches `web$`"]
+    of_checks = prefixed("", CHECK_CONDITIONS) + AGENT_CHECK_CONDITIONS
+    return [f"agent/services?{condition(draw, of_services)}", f"agent/checks?{condition(draw, of_checks)}"]
+
+
+def lists_without_quorum(draw: random.Random, during: str) -> list[Observation]:
     found = [reading(OPERATOR, path, during) for path in ("catalog/nodes?stale", "catalog/nodes?consistent")]
-    local = "agent/services", "agent/checks"
+    local = ["agent/services", "agent/checks", *filtered_agent_lists(draw), *filtered_agent_lists(draw)]
     return found + [reading(CALLERS[node][0], path, during) for node in AGENTS for path in local]

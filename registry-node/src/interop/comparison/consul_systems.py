@@ -20,6 +20,7 @@ AGENTS = {"agent-1": "10.0.0.21", "agent-2": "10.0.0.22"}
 DIRECT, SHARED = "direct", "shared"
 ADDRESSES = SERVERS | AGENTS | {DIRECT: "10.0.0.23", SHARED: "10.0.0.24"}
 AGENT_PORTS = {"agent-1": 8501, "agent-2": 8502}
+DNS_PORTS = 8600, 53  # of Consul, and of the registry
 NODE = SERVERS["n1"], Cluster.HTTP_PORT
 
 
@@ -44,7 +45,7 @@ CONSUL_SETTINGS = {
     "check_update_interval": "24h",
     "retry_join": list(SERVERS.values()),
     "retry_interval": "1s",
-    "ports": {"dns": -1, "serf_wan": -1},
+    "ports": {"dns": DNS_PORTS[0], "serf_wan": -1},
     "limits": {"http_max_conns_per_client": 10000},
     "performance": {"rpc_hold_timeout": "200ms"},
     "gossip_lan": {"probe_interval": "10s", "probe_timeout": "5s", "suspicion_mult": 30},
@@ -68,7 +69,7 @@ class Systems:
             consul["shared-node-name"] = SHARED
         else:
             say("this checkout has no setting for a shared address")
-        self.cluster = TwoNodes({"consul": consul, "eureka": {"enabled": False}, "dns": {"enabled": False}})
+        self.cluster = TwoNodes({"consul": consul, "eureka": {"enabled": False}})
         Path("consul.json").write_text(json.dumps(CONSUL_SETTINGS))
         for node in ADDRESSES:
             Path(f"{node}.d").mkdir()
@@ -137,12 +138,13 @@ class Systems:
 
 
 def expect_synced(node: str) -> None:
-    """Expects Consul's catalog to have the services and checks of one of its agents."""
+    """Expects Consul's catalog to have the services, checks and statuses of one of its agents."""
     agent, catalog = consul_at(node), OPERATOR.real
     services = catalog.send("GET", f"catalog/node/{node}").body["Services"]
     expect(f"Consul's services on {node}", sorted(services), sorted(agent.send("GET", "agent/services").body))
-    checks = {check["CheckID"] for check in catalog.send("GET", f"health/node/{node}").body} - {"serfHealth"}
-    expect(f"Consul's checks on {node}", sorted(checks), sorted(agent.send("GET", "agent/checks").body))
+    checks = {check["CheckID"]: check["Status"] for check in catalog.send("GET", f"health/node/{node}").body}
+    local = {key: check["Status"] for key, check in agent.send("GET", "agent/checks").body.items()}
+    expect(f"Consul's checks on {node}", checks, local | {"serfHealth": "passing"})
 
 
 def await_quorum(caller: Caller) -> None:

@@ -1,4 +1,4 @@
-"""Writes the lists of intended differences into the reference pages. With --check, only fails if a page is out of date.
+"""Writes the lists of intended differences into the manual. With --check, only fails if a page is out of date.
 
 Run it in the parent folder: python3 -B -m comparison.pages [--check]
 """
@@ -6,11 +6,15 @@ import re
 import sys
 from pathlib import Path
 
-from comparison import consul_intended, eureka_intended
+from comparison import consul_intended, dns_intended, eureka_intended
 from comparison.differences import Intended
 
-REFERENCE = Path(__file__).resolve().parents[4] / "docs/reference"
-LISTS = {"Consul": consul_intended.INTENDED, "Eureka": eureka_intended.INTENDED}
+DOCS = Path(__file__).resolve().parents[4] / "docs"
+LISTS = {
+    "reference/consul-api.md": ("Consul", consul_intended.INTENDED),
+    "guides/dns.md": ("Consul", dns_intended.INTENDED),
+    "reference/eureka-api.md": ("Eureka", eureka_intended.INTENDED),
+}
 TABLE = re.compile(r"(?<=<!-- generated: intended differences -->\n\n)(\|.*\n)+")
 
 
@@ -22,8 +26,8 @@ def table(program: str, intended: list[Intended]) -> str:
 
 def updated_pages() -> dict[Path, str]:
     pages = {}
-    for program, intended in LISTS.items():
-        page = REFERENCE / f"{program.lower()}-api.md"
+    for name, (program, intended) in LISTS.items():
+        page = DOCS / name
         text = page.read_text(encoding="utf-8")
         found = TABLE.search(text) or sys.exit(f"{page} has no table of intended differences")
         pages[page] = text[: found.start()] + table(program, intended) + text[found.end() :]

@@ -95,11 +95,11 @@ class Instances:
         subprocess.run(["nft", "delete table ip silent"], check=True)
 
     def expect_in_dns(self, *hosts: str) -> None:
-        """Asks two independent DNS clients. Ten SRV records exceed 512 bytes, so both repeat that query over TCP."""
+        """Asks two independent DNS clients. Ten SRV records exceed 512 bytes, so that query uses TCP."""
         for program in ("dig", "kdig"):
             addresses = query(program, "+edns", f"{SERVICE.title()}.service.consul", "A")
             expect(f"the addresses that {program} finds", addresses, sorted(hosts))
-            records = query(program, "+noedns", f"_{SERVICE}._tcp.service.consul", "SRV")
+            records = query(program, "+tcp", f"_{SERVICE}._tcp.service.consul", "SRV")
             names = [bytes(map(int, host.split("."))).hex() for host in hosts]
             expected = sorted(f"1 100 {PORT} {name}.addr.dc1.consul." for name in names)
             expect(f"the SRV records that {program} finds", records, expected)

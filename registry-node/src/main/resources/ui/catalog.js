@@ -80,7 +80,7 @@ export function count(instances) {
     revision: 0, modified_at_millis: 0, reason: ''};
   for (const instance of instances) {
     counts.total++;
-    counts.healthy += instance.healthy && !instance.held ? 1 : 0;
+    counts.healthy += instance.healthy ? 1 : 0;
     counts.held_instances += instance.held ? 1 : 0;
     counts.statuses[instance.status] = (counts.statuses[instance.status] ?? 0) + 1;
     counts.warning_checks += checksIn(instance, 'WARNING').length;

@@ -21,7 +21,7 @@ export function ratingOf(counts, lost = 0) {
   if (counts === undefined) {
     return RATINGS.unknown;
   }
-  if (counts.healthy + counts.held_instances === 0) {
+  if (counts.healthy === 0) {
     return RATINGS.unavailable;
   }
   if (hasFailures(counts) || lost > 0) {

@@ -11,6 +11,7 @@ const AUDIENCE_SETTING = 'auth.jwt-audience, or the audience in auth.jwt-issuers
 
 /** Stores a new authorization request, and returns its URL. A `silent` request fails instead of showing a form. */
 export async function authorizationUrl(returnTo, silent) {
+  check(isSecureContext, 'Single sign-on requires HTTPS or localhost.');
   const endpoint = (await discover()).authorization_endpoint;
   const request = {state: randomText(), nonce: randomText(), verifier: randomText(), returnTo, silent};
   sessionStorage.setItem(REQUEST_KEY, JSON.stringify(request));
@@ -23,7 +24,7 @@ export async function authorizationUrl(returnTo, silent) {
     scope: OIDC.scope,
     state: request.state,
     nonce: request.nonce,
-    code_challenge: base64Url(sha256(request.verifier).match(/../g).map(hex => parseInt(hex, 16))),
+    code_challenge: base64Url(await sha256(request.verifier)),
     code_challenge_method: 'S256',
   });
 }
@@ -46,8 +47,11 @@ export async function completeAuthorization() {
   return {...tokens, user: String(user.preferred_username ?? user.email ?? user.name ?? user.sub)};
 }
 
+/** Names the scopes, because some providers otherwise issue no ID token. One that has granted only some of them rejects that. */
 export function refreshTokens(refreshToken) {
-  return requestTokens({grant_type: 'refresh_token', refresh_token: refreshToken});
+  const grant = {grant_type: 'refresh_token', refresh_token: refreshToken};
+  return requestTokens({...grant, scope: OIDC.scope})
+      .catch(failure => failure.cause === 'invalid_scope' ? requestTokens(grant) : Promise.reject(failure));
 }
 
 /** Returns the URL that ends the session at the provider, or null if the provider has none. */
@@ -91,7 +95,7 @@ async function fetchJson(url, body) {
     OIDC.clientId}.${remedyForUrl(url, body)}`);
   const json = await response.json().catch(() => null);
   check(response.ok && json, json?.error && body ? rejection(json)
-      : `${url} sent an unexpected response with status ${response.status}.${body ? '' : remedyForUrl(url, body)}`);
+      : `${url} sent an unexpected response with status ${response.status}.${body ? '' : remedyForUrl(url, body)}`, json?.error);
   return json;
 }
 
@@ -159,8 +163,8 @@ function base64Url(bytes) {
   return btoa(String.fromCharCode(...bytes)).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
 }
 
-function check(condition, message) {
+function check(condition, message, cause) {
   if (!condition) {
-    throw new Error(message);
+    throw new Error(message, {cause});
   }
 }

@@ -5,7 +5,7 @@ import {parseDateTime} from './format.js';
 import {loadHistory} from './history.js';
 import {isAdmin, mayDiscover, mayOperate, mayReadHistory, missingPermission} from './permissions.js';
 import {recordAge, votersMissing} from './quorum.js';
-import {LOSSES_LEVEL, PAGE_ROWS, changed, featureLevel, homeOf, resource, state, syncClock, trafficUnsupported} from './state.js';
+import {PAGE_ROWS, changed, homeOf, resource, state, syncClock} from './state.js';
 import {decodeValue} from './values.js';
 import {readableOrigins} from './watch.js';
 
@@ -35,22 +35,22 @@ export function startPolling() {
   repeat(() => state.authError === null && loadHistory(), () => TICK_MILLIS);
   poll('namespaces', 10_000, () => mayDiscover() && '/v1/namespaces?page_size=1000&read.consistency=local');
   poll('metrics', 10_000, route => showsCluster(route) && '/v1/ui/metrics');
-  poll('unhealthy', 3_000, ({page}) => page === 'overview' && catalogQuery('unhealthy', trafficUnsupported() ? {} : {others: true}));
+  poll('unhealthy', 3_000, ({page}) => page === 'overview' && catalogQuery('unhealthy', {others: true}));
   poll('overview', 3_000, ({page}) => (page === 'overview' || state.dialog?.values.on === 'zone') && catalogQuery('overview', {}));
   poll('services', 1_000, servicesPath);
   poll('removals', 3_000, removalsPath);
   poll('losses', 3_000, lossesPath);
   poll('holds', 3_000, holdsPath, loadHolds);
-  poll('explanation', 3_000, explanationPath, path => loadIfSupported(path, {causes: []}));
+  poll('explanation', 3_000, explanationPath);
   poll('consumers', 5_000, consumersPath);
-  poll('calls', 5_000, callsPath, path => loadIfSupported(path, {unsupported: true}));
+  poll('calls', 5_000, callsPath);
   poll('consumerHosts', 30_000, consumerHostsPath);
   poll('hosts', 3_000, ({page}) => page === 'hosts' && catalogQuery('hosts', {q: state.filter.text.trim(), unhealthy: state.filter.unhealthy}));
   poll('search', 3_000, searchPath);
   poll('changeHistory', 3_000, changeHistoryPath);
   poll('affected', 15_000, unavailableServices, keys => loadConsumerNames(JSON.parse(keys)));
   poll('overrides', 3_000, overridesPath, path => loadAllPages(path, page => page.overrides.filter(each => state.route.page === 'overrides' || !each.instance)));
-  poll('appliedOverrides', 3_000, appliedOverridesPath, path => loadIfSupported(path, {overrides: []}));
+  poll('appliedOverrides', 3_000, appliedOverridesPath);
   poll('serviceNames', 30_000, serviceNamesPath);
   poll('weights', 2_000, weightOverridesPath, path => loadAllPages(path, page => page.overrides));
   poll('locks', 2_000, ({page}) => page === 'locks' && !missingPermission('LOCK') && lockListPath(page));
@@ -89,9 +89,6 @@ export function changeHistoryPath({page, namespace, service, instanceId = '', ta
   }
   const {zone, from, until, historyPages} = state.filter;
   const query = {instance_id: instanceId, page_size: HISTORY_ROWS, page_token: historyPages.at(-1) ?? '', 'read.consistency': 'local'};
-  if (service !== undefined && !zone && !from && !until) {
-    return `${servicePath(namespace, service)}/history?${new URLSearchParams(query)}`; // nodes of release 1.0.0 have only this route
-  }
   const times = {min_at_unix_millis: parseDateTime(from), max_at_unix_millis: until ? parseDateTime(until) + 59_999 : 0}; // includes the last minute
   const [name, inNamespace = ''] = service === undefined ? state.filter.service.trim().split('/').reverse() : [service, namespace];
   return `/v1/history?${new URLSearchParams({...query, ...times, namespace: inNamespace, service: name, zone: zone.trim()})}`;
@@ -126,8 +123,7 @@ function removalsPath(route) {
 export function lossesPath(route) {
   const {page, namespace, service} = route;
   const scope = page === 'losses' ? mayDiscover() && {zone: state.filter.zone.trim()} : showsInstances(route, 'service') && {namespace, service};
-  return scope && featureLevel() >= LOSSES_LEVEL
-      && `/v1/losses?${new URLSearchParams({...scope, page_size: Math.min(state.rows, MAX_RESULTS), 'read.consistency': 'local'})}`;
+  return scope && `/v1/losses?${new URLSearchParams({...scope, page_size: Math.min(state.rows, MAX_RESULTS), 'read.consistency': 'local'})}`;
 }
 
 function holdsPath({page, namespace, service}) {
@@ -319,11 +315,6 @@ async function loadAllPages(path, itemsOf) {
 /** Loads the services in self-preservation, each with the registry time at which it ends. */
 function loadHolds(path) {
   return loadAllPages(path, ({header, holds}) => holds.map(hold => ({...hold, endsAt: Number(header.registry_time_millis) + Number(hold.remaining_millis)})));
-}
-
-/** Loads a resource, or returns `fallback` if the node runs a release that lacks the route. */
-function loadIfSupported(path, fallback) {
-  return get(state.connection.origin, path, 10_000).catch(error => (error.status === 404 ? fallback : Promise.reject(error)));
 }
 
 /** Loads a page of keys, and decodes their values once instead of at every rendering. */

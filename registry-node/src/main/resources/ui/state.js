@@ -2,10 +2,6 @@
 
 /** Number of rows that a table shows at first, and that "Show more" adds. */
 export const PAGE_ROWS = 200;
-/** The feature level from which the history records zones, addresses and losses. */
-export const LOSSES_LEVEL = 11;
-/** The feature level that adds shares, and drains of hosts, selectors and all namespaces. */
-const TRAFFIC_LEVEL = 12;
 
 const EMPTY_FILTER = {text: '', unhealthy: false, expanded: [], status: '', service: '', instance: '', reason: '', within: '', zone: '', from: '', until: '',
   groupBy: null, historyPages: []};
@@ -85,17 +81,6 @@ export function resource(name) {
 /** Returns true once the first request for each of the resources has succeeded or failed. */
 export function hasLoaded(...names) {
   return names.every(name => resource(name).path !== null);
-}
-
-/** Returns the feature level of the cluster, or undefined if no node has reported it. */
-export function featureLevel() {
-  const levels = (state.members?.members ?? []).filter(each => each.status).map(each => each.status.feature_level || 1);
-  return levels.length === 0 ? undefined : Math.max(...levels);
-}
-
-/** Returns the reason why the cluster has no shares and only simple drains, or '' if it has all of them. */
-export function trafficUnsupported() {
-  return featureLevel() < TRAFFIC_LEVEL ? `This needs feature level ${TRAFFIC_LEVEL}, but the cluster is at level ${featureLevel()}` : '';
 }
 
 /** Returns the current time by the wall clock of the connected node. */

@@ -49,7 +49,6 @@ export function authorization(origin) {
 
 /** Extracts the token from pasted text or from the content of a file. Returns null if the text is not a token. */
 export function parseToken(text) {
-  // Tokens are ASCII (RFC 6750), so a UTF-16 file read as UTF-8 only gains NUL bytes and an invalid byte order mark.
-  const found = /^(?:authorization:\s*)?(?:bearer\s+)?(["']?)([\w.~+/-]+=*)\1$/i.exec(text.replace(/[\0\ufffd]/g, '').trim());
+  const found = /^(?:authorization:\s*)?(?:bearer\s+)?(["']?)([\w.~+/-]+=*)\1$/i.exec(text.trim());
   return found !== null && found[2].length <= MAX_TOKEN_LENGTH ? found[2] : null;
 }

@@ -51,7 +51,7 @@ export function canFailOver() {
 }
 
 /** Returns true if the catalog contains all visible instances of a service. */
-export function isWatched(namespace, service) {
+function isWatched(namespace, service) {
   const {scope} = current;
   return state.catalog !== null && scope.namespace === namespace && scope.service === service;
 }

@@ -70,7 +70,12 @@ function submit(event) {
 async function readFile({target: input}) {
   const [file] = input.files;
   if (file) {
-    signIn(await file.slice(0, 4 * MAX_TOKEN_LENGTH).text().catch(() => ''));
+    const text = await file.slice(0, 4 * MAX_TOKEN_LENGTH).text().catch(() => '');
+    if (/[\0\ufffd]/.test(text)) {
+      setSignIn({error: `${file.name} is not UTF-8. Save it as UTF-8, or paste the token.`});
+    } else {
+      signIn(text);
+    }
     input.value = ''; // allows selecting the same file again
   }
 }

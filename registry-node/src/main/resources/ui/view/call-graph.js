@@ -14,9 +14,7 @@ const WORST_FIRST = Object.values(RATINGS);
 
 /** Returns the graph around a service, which is given as {namespace, service, counts, lost}. */
 export function callGraph(own) {
-  return withResource('calls', 'the dependencies', graph => (graph.unsupported
-      ? el.p({class: 'dim'}, 'The node that this page reads from runs a release that cannot draw the dependencies.')
-      : figure(own, graph)));
+  return withResource('calls', 'the dependencies', graph => figure(own, graph));
 }
 
 function figure(own, {callers, addresses, callees, whole_namespaces: namespaces, incomplete_nodes: incomplete, truncated}) {

@@ -174,8 +174,8 @@ function diskStatus(status) {
 
 /** Returns the feature level in use, and the highest one that the node supports if that is higher. */
 function featureLevel(status) {
-  const used = status.feature_level || 1;
-  const supported = status.supported_feature_level || 1;
+  const used = status.feature_level;
+  const supported = status.supported_feature_level;
   return supported > used ? `${used} of ${supported}` : used;
 }
 
@@ -198,7 +198,7 @@ function consistencyStatus(nodeId, status) {
 
 /** Returns the read replicas as the leader sees them, or else as another voter does. `shortage` is a sentence if too few are ready. */
 function replicaSet(members) {
-  // A deposed leader has an older term. Nodes before 1.2.0 report no replicas.
+  // A deposed leader has an older term.
   const statuses = members.filter(each => each.voter && each.status).map(each => each.status).sort((a, b) => Number(b.term) - Number(a.term));
   const {replicas = [], min_ready_replicas: minReady = 0} = statuses.find(each => each.header.role === 'NODE_ROLE_LEADER') ?? statuses[0] ?? {};
   const ready = replicas.filter(each => each.ready).length;
@@ -258,7 +258,7 @@ const NAMESPACE_COLUMNS = [
 ];
 
 function namespaces() {
-  const all = resource('namespaces').value?.namespaces ?? [];
+  const all = (resource('namespaces').value?.namespaces ?? []).filter(each => each.total > 0);
   const note = el.span({class: 'heading-note dim'}, 'registered instances only; the ', el.a({href: to('overview')}, 'overview'), ' also counts the removed ones');
   return all.length === 0 ? null : el.section(null, el.h2(null, 'Namespaces', note), table(NAMESPACE_COLUMNS, sorted('Namespaces', NAMESPACE_COLUMNS, all).map(each =>
       el.tr({key: each.namespace},

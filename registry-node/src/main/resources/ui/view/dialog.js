@@ -18,6 +18,8 @@ import {WEIGHT_FORMS} from './weight-forms.js';
  * `success`, which receive its values. All values are strings, so that they fit into a URL. A form that does not change the catalog also
  * has the function `revision`, which returns the revision to report from the response, or null.
  *
+ * The optional `onInput` receives the values and the name of the field that has changed, and may adjust the other values.
+ *
  * A form that moves traffic has a `dryRun`: its `request` converts the values, or returns null while they are incomplete, and its `send`
  * returns the effect (see effect.js). `submit` is then also told whether the user has confirmed an outage, and `remedy` may offer a way around it.
  */
@@ -79,6 +81,7 @@ function formView(dialog) {
     key: dialog.id,
     onInput: event => {
       Object.assign(values, readForm(event.currentTarget));
+      form.onInput?.(values, event.target.name);
       dialog.error = null;
       changed();
     },

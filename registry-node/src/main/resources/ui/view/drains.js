@@ -2,7 +2,7 @@
 import {el} from '../dom.js';
 import {status} from '../format.js';
 import {cannotOperate, fullNameOf, groupOf, kindOf, nameOf, overrideOf} from '../groups.js';
-import {resource, state, trafficUnsupported} from '../state.js';
+import {resource, state} from '../state.js';
 import {actionButton, badge} from './components.js';
 import {openDialog} from './dialog.js';
 import {expiryText, noteValues} from './note-fields.js';
@@ -11,7 +11,7 @@ import {exceptValue, operableNamespaces} from './override-forms.js';
 /** Returns the button that drains a group, or that edits its `existing` override. */
 export function drainButton(group, existing, text = 'Drain…') {
   const values = existing ? {...noteValues(existing), status: existing.status, except: exceptValue(existing.except_services ?? [])} : {};
-  const denied = cannotOperate(group) || ((group.selector || group.host) && trafficUnsupported());
+  const denied = cannotOperate(group);
   return actionButton(existing ? 'Edit…' : text, {label: `${existing ? 'Edit the drain of' : 'Drain'} ${nameOf(group)}`, denied},
       () => openDialog('override', {...group, ...values}));
 }

@@ -9,7 +9,7 @@ import {expiryText} from './note-fields.js';
 /** Maximum number of instances and commands that are shown for one cause. */
 const MAX_LISTED = 5;
 
-/** Returns the causes for the current service or instance, or null if there are none or the node is too old to report them. */
+/** Returns the causes for the current service or instance, or null if there are none. */
 export function explanationSection() {
   const {path, value, error} = resource('explanation');
   if (path !== explanationPath(state.route)) {

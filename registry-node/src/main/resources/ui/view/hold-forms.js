@@ -11,7 +11,7 @@ const DURATIONS = [['1800000', '30 minutes'], ['3600000', '1 hour'], ['14400000'
 export const HOLD_FORMS = {
   extend: {
     title: 'Extend self-preservation',
-    text: 'Lookups keep returning the held instances. Self-preservation still ends early if enough instances recover. A later time limit is kept.',
+    text: 'The held instances stay registered, and get calls while no other is live. Self-preservation still ends early if enough instances recover. A later time limit is kept.',
     subject,
     fields: values => [skipped(values), selectField('Time limit, from now', 'millis', DURATIONS, values.millis)],
     action: 'Extend',
@@ -21,7 +21,7 @@ export const HOLD_FORMS = {
   },
   release: {
     title: 'End self-preservation',
-    text: 'Lookups immediately stop returning the held instances. If their removal delay has passed, they are removed within seconds. '
+    text: 'The held instances immediately stop getting calls. If their removal delay has passed, they are removed within seconds. '
         + 'Continue only if they have really stopped, and are not just cut off from the registry.',
     subject,
     fields: values => [emptied(values), skipped(values)],

@@ -41,7 +41,7 @@ export function holdNotice() {
   const hold = resource('holds').value?.[0];
   return el.div({class: 'notice warn'},
       el.p(null, el.b(null, `This service is in self-preservation${hold ? ` for up to ${remaining(hold)}` : ''}. `),
-          'Many of its leases expired at once. Lookups still return the held instances.'),
+          'Many of its leases expired at once. The held instances get calls while no other is live.'),
       el.span({class: 'actions'}, buttons(state.route)));
 }
 

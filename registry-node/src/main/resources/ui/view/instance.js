@@ -35,7 +35,7 @@ function details(instance) {
     el.div({class: 'cards'},
         card('Status', facts([
           ['Reported status', enumName(spec.status, 'REPORTED_STATUS_')],
-          ['Healthy', !instance.healthy ? 'no' : instance.held ? 'held: lookups still return it' : 'yes'],
+          ['Healthy', !instance.healthy ? 'no' : instance.held ? 'yes, because no instance is live' : 'yes'],
           ['Last change', lastChange(instance)],
           ['Revision', number(instance.modified_revision)],
           ['Zone', spec.zone || '–'],

@@ -12,8 +12,8 @@ const storeRevision = response => response.revision;
 export const LOCK_FORMS = {
   closeSession: {
     title: 'Close session',
-    text: 'The locks of the session pass to their next waiters, and its keys are deleted or released. Its client is not stopped, and may '
-        + 'continue to act as the holder until its next renewal fails.',
+    text: 'The keys of the session are deleted or released. Its locks pass to their next waiters when its client has noticed the loss, '
+        + 'or at the latest after its TTL.',
     subject: ({namespace, id, about}) => `session ${id} (${about}) in ${namespace}`,
     action: 'Close session',
     submit: ({namespace, id}) => write('DELETE', `${namespacePath(namespace)}/sessions/${encodeURIComponent(id)}`),

@@ -5,18 +5,17 @@ import {isOwnedByApplySet} from '../ownership.js';
 import {missingPermission} from '../permissions.js';
 import {lockListPath} from '../polling.js';
 import {currentWith} from '../route.js';
-import {featureLevel, resource, state} from '../state.js';
+import {resource, state} from '../state.js';
 import {toEditable} from '../values.js';
 import {deniedNotice, partialNote} from './access.js';
 import {badge, dash, empty, field, namespaceField, pageLinks, setFilter, table, tabs, withResource} from './components.js';
 import {openDialog} from './dialog.js';
 
-/** The tabs by page name, each with the permission that lists its items and the feature level that creates them. */
+/** The tabs by page name, each with the permission that lists its items. */
 const TABS = {
   locks: {
     title: 'Locks',
     verb: 'LOCK',
-    level: 7,
     columns: [{text: 'Lock', class: 'clip'}, 'Holder', {text: 'Value', class: 'clip'}, {text: 'Fencing token', class: 'right'}, {text: 'Waiters', class: 'right'}, ''],
     items: ({locks}) => locks,
     row: lockRow,
@@ -25,7 +24,6 @@ const TABS = {
   sessions: {
     title: 'Sessions',
     verb: 'LOCK',
-    level: 7,
     columns: ['Session', {text: 'Name', class: 'clip wide'}, 'TTL', ''],
     items: ({sessions}) => sessions,
     row: sessionRow,
@@ -34,7 +32,6 @@ const TABS = {
   keys: {
     title: 'Keys',
     verb: 'KV_READ',
-    level: 8,
     columns: [{text: 'Key', class: 'clip'}, {text: 'Value', class: 'clip wide'}, {text: 'Size', class: 'right'}, {text: 'Revision', class: 'right'}, 'Session', 'Owner', ''],
     items: ({entries}) => entries,
     row: keyRow,
@@ -47,7 +44,7 @@ const PREVIEW_CHARACTERS = 60;
 export function locksPage() {
   const {page, namespace} = state.route;
   const tab = TABS[page];
-  const unavailable = deniedNotice(tab.verb) ?? disabledNotice() ?? levelNotice(tab);
+  const unavailable = deniedNotice(tab.verb) ?? disabledNotice();
   const readOnly = page === 'keys' && missingPermission('KV_WRITE');
   return el.section(null,
       el.header({class: 'page'}, el.h1({tabindex: -1}, 'Locks and keys'),
@@ -67,13 +64,6 @@ export function locksPage() {
 function disabledNotice() {
   return resource('keys').reason === 'KV_DISABLED'
       ? el.p({class: 'notice info'}, `The key-value store is disabled on ${state.connection.node || 'this node'}. To use it, set kv.enabled: true on every node.`)
-      : null;
-}
-
-function levelNotice({title, level}) {
-  const current = featureLevel();
-  return current < level
-      ? el.p({class: 'notice info'}, `${title} require feature level ${level}, but the cluster is at level ${current}. Upgrade all members first.`)
       : null;
 }
 

@@ -1,7 +1,7 @@
 // The instances that were lost in the last hour: as a page for all namespaces, and as a section of a service's page.
 import {el} from '../dom.js';
 import {duration, number, plural} from '../format.js';
-import {LOSSES_LEVEL, featureLevel, resource, state} from '../state.js';
+import {resource, state} from '../state.js';
 import {acrossNamespaces} from './access.js';
 import {badge, collapsible, dash, empty, endpointText, eventsHeader, filterField, instanceLink, pointInTime, section, selfPreservationBadge, serviceLink, table,
   withResource} from './components.js';
@@ -9,15 +9,10 @@ import {moreResults} from './search.js';
 
 const COLUMNS = [{text: 'Instance', class: 'clip'}, 'Zone', {text: 'Address', class: 'clip'}, 'Lost at', 'Cause', 'State'];
 
-/** Returns the reason why the cluster records no losses, or '' if it does. */
-export function lossesNotRecorded() {
-  return featureLevel() < LOSSES_LEVEL ? `Losses are recorded from feature level ${LOSSES_LEVEL}, but the cluster is at level ${featureLevel()}.` : '';
-}
-
 export function lossesPage() {
   return el.section(null, eventsHeader(),
       el.div({class: 'tools'}, filterField('zone', 'Zone', 'Exact name')),
-      lossesNotRecorded() ? el.p({class: 'notice info'}, lossesNotRecorded()) : acrossNamespaces(() => withResource('losses', 'lost instances', list)));
+      acrossNamespaces(() => withResource('losses', 'lost instances', list)));
 }
 
 function list({instances, total, mass_expiries: massExpiries}) {
@@ -41,13 +36,13 @@ export function lossesSection() {
           collapsible('Lost instances', COLUMNS, instances, row, moreResults(instances.length < total, 'instances'))));
 }
 
-function row({key, zone, endpoint, lost_at_unix_millis: at, lease_expired: expired, removed, held}) {
+function row({key, zone, endpoint, lost_at_unix_millis: at, lease_expired: expired, crashed, removed, held}) {
   return el.tr({key: `${key.namespace}/${key.service}/${key.instance_id}`},
       state.route.page === 'losses' ? el.td(null, serviceLink(key)) : null,
       el.th({scope: 'row', class: 'clip', title: key.instance_id}, instanceLink(key)),
       el.td(null, zone || dash()),
       el.td({class: 'clip', title: endpoint}, endpoint ? endpointText(endpoint) : dash()),
       el.td(null, pointInTime(at)),
-      el.td(null, expired ? 'lease expired' : 'critical check'),
+      el.td(null, crashed ? 'crash' : expired ? 'lease expired' : 'critical check'),
       el.td(null, held ? selfPreservationBadge() : badge(removed ? 'removed' : 'still registered', removed ? 'bad' : 'quiet')));
 }

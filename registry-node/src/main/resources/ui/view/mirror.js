@@ -50,12 +50,12 @@ function instances({instances: all}) {
   return all.length === 0 ? empty('The mirror has no instances of this service.') : table(INSTANCE_COLUMNS, all.map(instanceRow), {label: 'Instances'});
 }
 
-function instanceRow({spec, status, held, healthy}) {
+function instanceRow({spec, status, held}) {
   const metadata = Object.entries(spec.metadata).map(entry => entry.join('=')).join(', ');
   return el.tr({key: spec.key.instance_id},
       el.th({scope: 'row', class: 'clip', title: [spec.key.instance_id, ...spec.tags].join(', ')},
           el.span({class: 'mono'}, spec.key.instance_id), el.span({class: 'tags'}, spec.tags.map(tag => badge(tag)))),
-      el.td(null, statusChip(shownStatus({status, held})), held && healthy ? selfPreservationBadge() : null),
+      el.td(null, statusChip(shownStatus({status, held})), held ? selfPreservationBadge() : null),
       el.td({class: 'clip', title: spec.endpoints.map(each => each.uri).join(', ')},
           spec.endpoints.length === 0 ? dash() : spec.endpoints.map(({uri}, i) => [i > 0 ? ', ' : '', endpointText(uri)])),
       el.td(null, spec.zone || dash()),

@@ -11,7 +11,12 @@ const EXPIRIES = [['0', 'Never'], ['900000', 'In 15 minutes'], ['3600000', 'In 1
 
 /** Returns the form values with which an edit keeps the note of an override, if there is one. */
 export function noteValues(override) {
-  return override ? {reason: override.reason, oldReason: override.reason, owner: override.owner, expiresAt: override.expires_at_millis} : {};
+  if (!override) {
+    return {};
+  }
+  // A drain that lasts while its host has instances keeps this default only if the request names no lifetime.
+  const expiry = Number(override.vacant_millis) ? {} : {expiresAt: override.expires_at_millis};
+  return {reason: override.reason, oldReason: override.reason, owner: override.owner, ...expiry};
 }
 
 /** Returns the fields. `expires` stays empty unless the user selects a time, and `byDefault` describes that case for a new override. */
@@ -29,7 +34,10 @@ export function authorCells({set_by: setBy, owner}) {
   return [setBy, owner].map(name => el.td({class: 'actor'}, name || dash()));
 }
 
-export function expiryText(expiresAt) {
+export function expiryText(expiresAt, vacantMillis) {
+  if (expiresAt === '0' && Number(vacantMillis)) {
+    return `${duration(Number(vacantMillis))} after its last instance`;
+  }
   return expiresAt === '0' ? 'never' : `in ${duration(Number(expiresAt) - registryNow())}`;
 }
 
@@ -40,8 +48,8 @@ export function changedNote({reason = '', oldReason = '', owner = '', expires}) 
 }
 
 /** Returns the request fields for a write that replaces an override, and so must repeat what has not changed. */
-export function wholeNote(values, existing) {
-  const {oldReason, expiresAt} = {...values, ...noteValues(existing)};
+export function wholeNote(values) {
+  const {oldReason, expiresAt} = values;
   const {owner, reason = oldReason, expires_after_millis: lifetime = remaining(expiresAt)} = changedNote(values);
   return {owner, reason, expires_after_millis: lifetime};
 }

@@ -4,7 +4,7 @@ import {el} from '../dom.js';
 import {duration, plural} from '../format.js';
 import {cannotOperate, fullNameOf, nameOf, overrideOf, toGroup, toMessage} from '../groups.js';
 import {allowedServices, missingPermission} from '../permissions.js';
-import {changed, resource, state, trafficUnsupported} from '../state.js';
+import {changed, resource, state} from '../state.js';
 import {actionButton, field, selectField, serviceName} from './components.js';
 import {noteFields, wholeNote} from './note-fields.js';
 
@@ -18,8 +18,8 @@ const STATUSES = [
 const SCOPES = new Map(Object.entries({
   service: {title: 'Service', required: ['service']},
   zone: {title: 'Zone', required: ['zone']},
-  host: {title: 'Host', required: ['host'], needsLevel: true},
-  selector: {title: 'Selector', required: ['selector'], optional: ['service'], needsLevel: true},
+  host: {title: 'Host', required: ['host']},
+  selector: {title: 'Selector', required: ['selector'], optional: ['service']},
   instance: {title: 'Instance', required: ['service', 'instance_id']},
 }));
 const LABELS = {service: 'Service', instance_id: 'Instance', zone: 'Zone', host: 'Host', selector: 'Selector'};
@@ -33,6 +33,7 @@ export const OVERRIDE_FORMS = {
     text: 'Clients stop sending new calls to these instances, and to matching ones that register later.',
     subject: values => (SCOPES.has(values.on) ? null : fullNameOf(values)),
     fields: drainFields,
+    onInput: followScope,
     dryRun: {request: drainRequest, send: async request => toEffect(request, await drain({...request, dry_run: true}))},
     remedy: leaveOutButton,
     action: 'Drain',
@@ -53,12 +54,21 @@ export const OVERRIDE_FORMS = {
 /** Returns the namespaces in which the user may operate any service, after '*' if a drain of all namespaces is possible. */
 export function operableNamespaces() {
   const known = new Set([state.route.namespace, ...resource('namespaces').value?.namespaces.map(each => each.namespace) ?? []]);
-  return [...(cannotOperate({namespace: '*'}) || trafficUnsupported() ? [] : ['*']), ...[...known].filter(each => !missingPermission('OPERATE', undefined, each))];
+  return [...(cannotOperate({namespace: '*'}) ? [] : ['*']), ...[...known].filter(each => !missingPermission('OPERATE', undefined, each))];
 }
 
 /** Formats services as the form value `except`. */
 export function exceptValue(keys) {
   return keys.map(({namespace, service}) => `${namespace}/${service}`).join(' ');
+}
+
+/** Widens a drain to all namespaces when the user selects a host, and narrows it again for a scope that needs one namespace. */
+function followScope(values, changedField) {
+  if (changedField === 'on' && values.on === 'host' && operableNamespaces().includes('*')) {
+    values.namespace = '*';
+  } else if (changedField === 'on' && values.namespace === '*' && SCOPES.get(values.on).required.includes('service')) {
+    values.namespace = state.route.namespace;
+  }
 }
 
 function drain(request) {
@@ -70,7 +80,7 @@ function submitDrain(values, confirmed) {
   if (request === null) {
     throw new ApiError('Enter what to drain.');
   }
-  return drain({...request, ...wholeNote(values), status: values.status ?? DRAINING, if_available: !confirmed && !trafficUnsupported()});
+  return drain({...request, ...wholeNote(values), status: values.status ?? DRAINING, if_available: !confirmed});
 }
 
 /** The value `on` names one of the SCOPES if the user selects the group. The values of the other scopes are then ignored. */
@@ -117,7 +127,7 @@ function toEffect({group}, {registered, services, emptied_services: emptied, unc
 
 function leaveOutButton(values, emptied) {
   const all = [...exceptions(values), ...emptied];
-  const denied = trafficUnsupported() || (all.length > MAX_EXCEPTIONS ? `A drain can leave out at most ${MAX_EXCEPTIONS} services` : '');
+  const denied = all.length > MAX_EXCEPTIONS ? `A drain can leave out at most ${MAX_EXCEPTIONS} services` : '';
   return !selectedGroup(values).service && actionButton(`Leave ${emptied.length === 1 ? 'it' : 'them'} out of the drain`, {denied}, () => setExceptions(values, all));
 }
 
@@ -127,7 +137,7 @@ function drainFields(values) {
   return [
     SCOPES.has(values.on) && scopeFields(values),
     selectField('Status', 'status', STATUSES, values.status),
-    noteFields(values, host ? 'in 4 hours' : 'never'),
+    noteFields(values, host ? '4 hours after its last instance' : 'never'),
     values.on && overrideOf(selectedGroup(values), resource('overrides').value ?? [])
         && el.p({class: 'notice warn'}, 'This replaces an existing drain. To keep its reason, exceptions and expiry, edit that one instead.'),
     host && el.p({class: 'dim'}, 'A host is found by its address. Let the drain expire, or it also applies to a later machine with this address.'),
@@ -141,7 +151,7 @@ function scopeFields(values) {
   const scope = SCOPES.get(values.on);
   const services = resource('serviceNames').value?.services.map(each => each.service) ?? [];
   const zones = resource('overview').value?.zones.zones.map(each => each.zone) ?? [];
-  const scopes = [...SCOPES].filter(([, {needsLevel}]) => !(needsLevel && trafficUnsupported())).map(([name, {title}]) => [name, title]);
+  const scopes = [...SCOPES].map(([name, {title}]) => [name, title]);
   const namespaces = [...new Set([...operableNamespaces(), values.namespace])].map(each => [each, each === '*' ? 'All namespaces' : each]);
   return el.div({class: 'field-row'},
       selectField('Scope', 'on', scopes, values.on),

@@ -75,7 +75,7 @@ function row(override) {
       isOneNamespace && el.td({class: `number right ${count === 0 ? 'warn-text' : ''}`}, count === undefined ? dash() : count === 0 ? 'none' : number(count)),
       el.td({class: 'clip', title: reason}, reason || dash()),
       authorCells(override),
-      el.td({class: 'number'}, expiryText(override.expires_at_millis)),
+      el.td({class: 'number'}, expiryText(override.expires_at_millis, override.vacant_millis)),
       el.td({class: 'right actions'}, undrainButton(group), drainButton(group, override)));
 }
 

@@ -14,7 +14,6 @@ import {collapsible, dash, empty, healthCells, lastChange, pointInTime, registra
 import {consumerNames} from './consumer-summary.js';
 import {wideDrainButton} from './drains.js';
 import {holdsSection} from './holds.js';
-import {lossesNotRecorded} from './losses.js';
 import {drainsSection} from './overrides.js';
 import {moreResults} from './search.js';
 import {exceededSharesSection} from './splits.js';
@@ -50,7 +49,7 @@ function content(overview) {
       el.td(null, lastChange(each)),
       el.td({class: 'name'}, consumerNames(resource('affected').value, each)),
     ]),
-    overview.exceeded_shares && exceededSharesSection(overview.exceeded_shares),
+    exceededSharesSection(overview.exceeded_shares),
     holdsSection(),
     drainsSection(),
     zones(overview.zones),
@@ -64,7 +63,7 @@ function content(overview) {
 
 function summary(overview) {
   const found = findings(overview);
-  const isCertain = !overview.timed_out && !isStale() && outage() === null && !state.membersError && !lossesNotRecorded()
+  const isCertain = !overview.timed_out && !isStale() && outage() === null && !state.membersError
       && ['overview', 'unhealthy', 'holds'].every(name => !resource(name).error);
   const tone = ['bad', 'warn', 'info'].find(each => found.some(([other]) => other === each)) ?? (isCertain ? 'good' : 'quiet');
   return el.section({class: `card verdict ${tone}-text`, 'aria-label': 'Summary'},
@@ -79,27 +78,28 @@ function summary(overview) {
 /** Returns each problem as [tone, ...text], the most urgent first. */
 function findings(overview) {
   const {unavailable, with_losses: withLosses, mass_expiries: massExpiries, lost, held_instances: held, statuses, history_starts_at_unix_millis: start} = overview;
-  const failedZones = overview.zones.zones.filter(each => each.zone !== '' && each.healthy === 0 && each.lost > 0);
+  const failedZones = overview.zones.zones.filter(each => each.zone !== '' && each.lost > 0
+      && !each.statuses.EFFECTIVE_STATUS_UP && !each.statuses.EFFECTIVE_STATUS_WARN);
   const {EFFECTIVE_STATUS_DOWN: down, EFFECTIVE_STATUS_WARN: warn, EFFECTIVE_STATUS_LAPSED: expired, EFFECTIVE_STATUS_DRAINING: draining} = statuses;
   const {EFFECTIVE_STATUS_OUT_OF_SERVICE: stopped, EFFECTIVE_STATUS_STARTING: starting} = statuses;
   // The table of these services has its own request, so the counts above may be from a slightly different time.
   const others = resource('unhealthy').value;
   const drained = unavailable.services.filter(each => each.cause === 'DRAINED');
   const failed = unavailable.services.filter(each => each.cause !== 'DRAINED');
-  const exceeded = overview.exceeded_shares; // absent if the page reads from a node of an earlier release
+  const exceeded = overview.exceeded_shares;
   const onlyHeld = (resource('holds').value ?? []).filter(each => each.live_instances === 0);
   const instances = (count, text, status) => [el.a({href: toWith({q: `status:${status}`}, 'search')}, plural(count, 'instance')), count === 1 ? ' is ' : ' are ', text];
   return [
     unavailable.total > drained.length && ['bad', named('without a healthy instance', failed, unavailable.total - drained.length)],
     drained.length > 0 && ['bad', named('left without a healthy instance by a drain', drained, drained.length)],
-    exceeded?.total > 0 && ['warn', named('with a canary far above its share', exceeded.services, exceeded.total)],
+    exceeded.total > 0 && ['warn', named('with a canary far above its share', exceeded.services, exceeded.total)],
     onlyHeld.length > 0 && ['warn', named('with only held instances', onlyHeld, onlyHeld.length), ' (every lease has expired)'],
-    ...failedZones.slice(0, MAX_NAMED).map(({zone}) => ['warn', el.b(null, `Zone ${zone} has no healthy instance left`)]),
+    ...failedZones.slice(0, MAX_NAMED).map(({zone}) => ['warn', el.b(null, `Zone ${zone} has no live instance left`)]),
     ...massExpiries.slice(0, MAX_NAMED).map(each => [lost > 0 ? 'warn' : 'quiet', el.b(null, each.summary), ', starting at ', pointInTime(each.first_at_unix_millis)]),
     massExpiries.length > MAX_NAMED && ['quiet', el.a({href: to('losses')}, 'Earlier mass expiries')],
     lost > 0 && ['warn', `${plural(withLosses.total, 'service')} lost `, el.a({href: to('losses')}, plural(lost, 'instance')),
       ` that ${lost === 1 ? 'has' : 'have'} not returned or been replaced`],
-    held > 0 && ['warn', `Self-preservation holds ${plural(held, 'expired instance')}, which lookups still return`],
+    held > 0 && ['warn', `Self-preservation holds ${plural(held, 'expired instance')}`],
     expired > held && ['warn', instances(expired - held, 'expired, and not yet removed', 'lapsed')],
     down > 0 && ['warn', instances(down, 'down', 'down')],
     warn > 0 && ['warn', instances(warn, 'reporting a warning', 'warn')],
@@ -109,7 +109,6 @@ function findings(overview) {
     starting > 0 && ['info', instances(starting, 'starting', 'starting')],
     others?.total > 0 && [others.services.some(hasFailures) ? 'warn' : 'info', named('with an instance that is not up', others.services, others.total,
         unavailable.total + withLosses.total > 0 ? 'other service' : 'service')],
-    lossesNotRecorded() && ['quiet', lossesNotRecorded()],
     start > 0 && ['quiet', `The history is full, and has no losses from before ${dateTime(new Date(start))}`],
   ].filter(Boolean);
 }

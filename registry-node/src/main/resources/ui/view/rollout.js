@@ -3,7 +3,7 @@ import {count} from '../catalog.js';
 import {el} from '../dom.js';
 import {percent} from '../format.js';
 import {cannotOperate, overrideOf, selectorFor, selectorName} from '../groups.js';
-import {state, trafficUnsupported} from '../state.js';
+import {state} from '../state.js';
 import {actionButton, badge, collapsible, healthCells, meter, moreButton, setFilter} from './components.js';
 import {openDialog} from './dialog.js';
 import {drainButton, wideOverrides} from './drains.js';
@@ -57,7 +57,7 @@ function target(group, share) {
 }
 
 function buttons(group, instances) {
-  const denied = cannotOperate(group) || trafficUnsupported();
+  const denied = cannotOperate(group);
   return [
     actionButton('Set share…', {label: `Set share of ${group.selector}`, denied}, () => openDialog('share', weightValues(group))),
     drainButton(group, overrideOf(group, wideOverrides(instances))),

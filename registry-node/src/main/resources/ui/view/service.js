@@ -8,7 +8,7 @@ import {missingPermission} from '../permissions.js';
 import {callsPath, lossesPath} from '../polling.js';
 import {SERVICE_TABS, to, toTab, toWith} from '../route.js';
 import {sharesOf} from '../shares.js';
-import {hasLoaded, resource, state, trafficUnsupported} from '../state.js';
+import {hasLoaded, resource, state} from '../state.js';
 import {deniedNotice, readOnlyNote} from './access.js';
 import {callGraph} from './call-graph.js';
 import {filteredHistory, removalSentence} from './change-history.js';
@@ -62,7 +62,7 @@ function lostCount() {
 function summary({counts, sorted}) {
   const lost = lostCount();
   const {tone, icon, label} = ratingOf(counts, lost);
-  const zones = new Set(sorted.filter(each => each.healthy && !each.held).map(({spec}) => spec.zone).filter(Boolean)).size;
+  const zones = new Set(sorted.filter(each => each.healthy).map(({spec}) => spec.zone).filter(Boolean)).size;
   const warnings = counts.statuses.EFFECTIVE_STATUS_WARN;
   const facts = [
     `${number(counts.healthy)} of ${plural(counts.total, 'instance')} healthy${zones > 0 ? ` in ${plural(zones, 'zone')}` : ''}`,
@@ -78,9 +78,14 @@ function summary({counts, sorted}) {
 
 function removalNotice() {
   const {cause, removal, lost_at_unix_millis: lostAt} = resource('removals').value?.services[0] ?? {};
-  return cause === 'REMOVED' && el.p({class: 'notice bad'}, el.b(null, 'This service is unavailable. '),
+  return ['REMOVED', 'CRASHED'].includes(cause) && el.p({class: 'notice bad'}, el.b(null, 'This service is unavailable. '),
       lostAt > 0 && ['Its latest loss was at ', pointInTime(lostAt), '. '],
-      `The registry removed its last instance${removal.zone ? `, in zone ${removal.zone},` : ''} at `, pointInTime(removal.at_unix_millis), '.');
+      cause === 'CRASHED' ? `Its last instance${zoneOf(removal)} crashed at ` : `The registry removed its last instance${zoneOf(removal)} at `,
+      pointInTime(removal.at_unix_millis), '.');
+}
+
+function zoneOf({zone}) {
+  return zone ? `, in zone ${zone},` : '';
 }
 
 function instancesTab(key, service) {
@@ -96,7 +101,7 @@ function trafficTab(key, service) {
     el.div({class: 'heading'},
         el.p({class: 'dim'}, 'Clients divide their calls among the healthy instances by weight. A share fixes the part that a group gets.'),
         el.span({class: 'actions'},
-            actionButton('Set share…', {denied: denied || trafficUnsupported()}, () => openDialog('share', {...key, free: 'yes'})),
+            actionButton('Set share…', {denied}, () => openDialog('share', {...key, free: 'yes'})),
             actionButton('Set weights…', {denied}, () => openDialog('weight', {...key, free: 'yes'})))),
     service && rolloutSection(service.sorted, sharesOf(service.sorted), grouping(service.sorted)),
     weightOverridesSection(),

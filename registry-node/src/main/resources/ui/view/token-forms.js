@@ -11,7 +11,8 @@ const VERBS = {
   REGISTER: 'Register, renew and deregister instances',
   INSPECT: 'Read the history and the consumers of services',
   OPERATE: 'Drain instances, shift traffic and end self-preservation',
-  ADMIN: 'Manage tokens and take backups. Requires * as the namespace and the service.',
+  ADMIN: 'Manage tokens: all with * as the namespace, otherwise those named NAMESPACE.NAME. Requires * as the service.',
+  BACKUP: 'Take backups. Requires * as the namespace and the service.',
   LOCK: 'Use and read the locks and sessions with matching names',
   KV_READ: 'Read and watch matching keys',
   KV_WRITE: 'Write and delete matching keys',
@@ -43,6 +44,9 @@ export const TOKEN_FORMS = {
 };
 
 async function createToken(values) {
+  if (!isSecureContext) {
+    throw new ApiError('Creating a token requires HTTPS or localhost. Open the UI there, or use registryctl token create.');
+  }
   const rules = ruleIndexes(values).map(i => ({
     verbs: Object.keys(VERBS).filter(verb => values[`${verb}${i}`] === 'true').map(verb => `VERB_${verb}`),
     namespace: values[`namespace${i}`].trim(),
@@ -51,15 +55,18 @@ async function createToken(values) {
   if (rules.some(rule => rule.verbs.length === 0)) {
     throw new ApiError('Select at least one permission in each rule.');
   }
-  const secret = [...crypto.getRandomValues(new Uint8Array(32))].map(byte => byte.toString(16).padStart(2, '0')).join('');
-  const text = `reg_${values.name}_${secret}`;
+  const text = `reg_${values.name}_${hex([...crypto.getRandomValues(new Uint8Array(32))])}`;
   const creator = signInId();
   const response = await write('POST', '/v1/grants',
-      {who: `token:${values.name}`, rules, note: values.note, expires_after_millis: values.expires, token_hash: sha256(text)});
+      {who: `token:${values.name}`, rules, note: values.note, expires_after_millis: values.expires, token_hash: hex(await sha256(text))});
   if (signInId() === creator) {
     state.newToken = {name: values.name, text};
   }
   return response;
+}
+
+function hex(bytes) {
+  return bytes.map(byte => byte.toString(16).padStart(2, '0')).join('');
 }
 
 function ruleIndexes({rules}) {

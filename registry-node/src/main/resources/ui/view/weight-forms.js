@@ -3,11 +3,9 @@ import {servicePath, write} from '../api.js';
 import {el} from '../dom.js';
 import {percent, plural} from '../format.js';
 import {toGroup} from '../groups.js';
-import {sharesOf} from '../shares.js';
-import {resource, state, trafficUnsupported} from '../state.js';
-import {isWatched} from '../watch.js';
+import {resource} from '../state.js';
 import {field} from './components.js';
-import {changedNote, noteFields, wholeNote} from './note-fields.js';
+import {changedNote, noteFields} from './note-fields.js';
 
 const PERCENT = /^ *(100([.,]0*)?|\d{1,2}([.,]\d{0,2})?|[.,]\d{1,2}) *%? *$/;
 /** A text field, because a number field drops a decimal comma, which turns 5,5 into 55. */
@@ -66,17 +64,10 @@ function shiftForm(targetOf) {
     subject,
     dryRun: {
       request: values => (targetOf(values) ? request(values) : null),
-      send: async each => (isBeforeUpgrade(each) ? estimate(each) : toEffect(await shift({...each, dry_run: true}))),
+      send: async each => toEffect(await shift({...each, dry_run: true})),
     },
-    submit: (values, confirmed) => (isBeforeUpgrade(request(values))
-        ? write('PUT', `${path(values)}/weight-override`, {...scopeOf(values), ...targetOf(values), ...wholeNote(values, weightOverrideOf(values))})
-        : shift({...request(values), ...changedNote(values), if_available: !confirmed})),
+    submit: (values, confirmed) => shift({...request(values), ...changedNote(values), if_available: !confirmed}),
   };
-}
-
-/** Returns true if a weight must be set with SetWeightOverride, which has no dry run. */
-function isBeforeUpgrade({weight}) {
-  return weight !== undefined && trafficUnsupported() !== '';
 }
 
 function shift({namespace, service, ...body}) {
@@ -93,12 +84,6 @@ function toEffect({registered, resulting_share_percent: share, service, traffic_
     splits: split ? [split] : [],
     warnings,
   };
-}
-
-function estimate({namespace, service, instance_id: id, weight}) {
-  const instances = isWatched(namespace, service) ? state.catalog.services.get(service)?.sorted ?? [] : [];
-  const share = sharesOf(instances.map(each => (each.spec.key.instance_id === id ? {...each, spec: {...each.spec, weight}} : each))).get(id);
-  return {summary: share ? `The instance would get ${percent(share)} of the calls.` : `No preview. ${trafficUnsupported()}.`};
 }
 
 function shareResult(values, {resulting_share_percent: share, warnings}) {

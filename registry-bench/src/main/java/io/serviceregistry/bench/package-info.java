@@ -1,8 +1,7 @@
 /**
- * The {@code registry-bench} tool: load tests, benchmarks against other systems on the same machine, and fault injection runs whose
- * histories are verified by checkers.
+ * The {@code registry-bench} tool: load tests, and benchmarks against other systems on the same machine.
  *
- * <p>{@link io.serviceregistry.bench.Main} is the entry point. No other module depends on this one. It runs the nodes as separate processes
+ * <p>{@link io.serviceregistry.bench.Main} is the entry point. Only the fault tests depend on this module. It runs the nodes as separate processes
  * from their distribution, as an operator would.
  */
 @NullMarked

@@ -3,21 +3,14 @@ package io.serviceregistry.cli;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.Slf4JLoggerFactory;
 import java.util.Map;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 
 /** Configures the libraries for a small process that starts often. The user's own system properties take precedence. */
 final class CliLibrarySettings {
-    /**
-     * gRPC's logger, which is turned off because commands report failures themselves. A field, because a logger that is garbage-collected
-     * loses its level.
-     */
-    private static final Logger GRPC = Logger.getLogger("io.grpc");
-
     private static final Map<String, String> PROPERTIES = Map.of(
-            // Otherwise picocli searches the class path for Groovy, and loads JDBC.
+            // Otherwise picocli searches the class path for Groovy, and loads JDBC and java.time, whose types no option
+            // has.
             "picocli.disable.closures", "true",
-            "picocli.converters.excludes", "java.sql.*",
+            "picocli.converters.excludes", "java.sql.*,java.time.*",
             // One thread and one arena of small chunks serve the few connections of a command or an agent.
             "io.netty.eventLoopThreads", "1",
             "io.netty.allocator.numDirectArenas", "1",
@@ -29,7 +22,6 @@ final class CliLibrarySettings {
 
     /** Applies the library settings. Must run before the first use of picocli, Netty or SLF4J. */
     static void configure() {
-        GRPC.setLevel(Level.OFF);
         PROPERTIES.forEach(System.getProperties()::putIfAbsent);
         // Logback loads 500 classes to read a configuration. It is needed only if the user supplies one, for debugging.
         if (System.getProperty("logback.configurationFile") == null) {

@@ -1,6 +1,7 @@
 package io.serviceregistry.cli;
 
 import io.serviceregistry.cli.command.RegistryCtl;
+import io.serviceregistry.cli.command.VersionCliCommand;
 import io.serviceregistry.cli.command.common.InstallationPaths;
 import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.output.Terminal;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 
 /**
  * The entry point of {@code registryctl}. The launcher {@code bin/registryctl} passes system properties for facts that the JVM cannot
@@ -24,7 +26,12 @@ public final class Main {
 
     /** Runs one command and returns its exit code. */
     static int run(String... args) {
+        if (args.length == 1 && (args[0].equals("--version") || args[0].equals("-V"))) {
+            Terminal.ofProcess(false, false, Map.of()).print(VersionCliCommand.line()); // picocli would double the time
+            return 0;
+        }
         CliLibrarySettings.configure();
+        LibraryPreloader libraries = LibraryPreloader.start();
         Map<String, String> environment = environment();
         ProcessContext context = new ProcessContext(
                 environment,
@@ -40,7 +47,9 @@ public final class Main {
         if (Stream.of("input-tty", "tty", "error-tty").allMatch(name -> Boolean.getBoolean("registryctl." + name))) {
             context.terminal().acceptAnswersFrom(System.in);
         }
-        return RegistryCtl.commandLine(context, args).execute(args);
+        CommandLine commandLine = RegistryCtl.commandLine(context, args);
+        libraries.finish();
+        return commandLine.execute(args);
     }
 
     /** Returns the user's environment. Restores {@code LC_ALL}, which the launcher overrides if the user's locale is not UTF-8. */

@@ -4,24 +4,32 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
+import io.serviceregistry.cli.certs.CertsFolder;
 import io.serviceregistry.proto.v1.DeregisterResponse;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.EffectiveStatus;
 import io.serviceregistry.proto.v1.Endpoint;
+import io.serviceregistry.proto.v1.GetKeyResponse;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceKey;
 import io.serviceregistry.proto.v1.InstanceSpec;
+import io.serviceregistry.proto.v1.KeyEntry;
+import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
+import io.serviceregistry.proto.v1.ListServicesResponse;
 import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import io.serviceregistry.proto.v1.TransactResponse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
 
 /** A stub gRPC server with fixed responses for the {@link CliCdsTrainingRun}, because the node may not be installed with registryctl. */
 final class StubGrpcServer {
     private StubGrpcServer() {}
 
-    /** Serves on loopback until the process exits, and returns the port. */
-    static int start() throws IOException {
+    /** Serves on loopback until the process exits, and returns the port. Uses TLS if {@code certs} is not null. */
+    static int start(@Nullable CertsFolder certs) throws IOException {
         InstanceSpec spec = InstanceSpec.newBuilder()
                 .setKey(InstanceKey.newBuilder()
                         .setNamespace("default")
@@ -32,17 +40,33 @@ final class StubGrpcServer {
                 .build();
         DiscoverResponse found = DiscoverResponse.newBuilder()
                 .setService("a")
-                .addInstances(Instance.newBuilder().setSpec(spec).setLeaseId(1))
+                .addInstances(Instance.newBuilder()
+                        .setSpec(spec)
+                        .setLeaseId(1)
+                        .setStatus(EffectiveStatus.EFFECTIVE_STATUS_UP)
+                        .setHealthy(true))
                 .build();
+        GetKeyResponse key = GetKeyResponse.newBuilder()
+                .setEntry(KeyEntry.newBuilder().setKey("a").setModifiedRevision(1))
+                .build();
+        var server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0));
+        if (certs != null) {
+            server.useTransportSecurity(
+                    certs.certificateOf("n1").toFile(), certs.keyOf("n1").toFile());
+        }
         var discovery = ServerServiceDefinition.builder(DiscoveryServiceGrpc.SERVICE_NAME);
         respond(discovery, DiscoveryServiceGrpc.getDiscoverMethod(), found);
+        respond(discovery, DiscoveryServiceGrpc.getListServicesMethod(), ListServicesResponse.getDefaultInstance());
         var registration = ServerServiceDefinition.builder(RegistrationServiceGrpc.SERVICE_NAME);
         var registered = RegisterResponse.newBuilder().setLeaseId(1).build();
         respond(registration, RegistrationServiceGrpc.getRegisterMethod(), registered);
         respond(registration, RegistrationServiceGrpc.getDeregisterMethod(), DeregisterResponse.getDefaultInstance());
-        return NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
-                .addService(discovery.build())
+        var keys = ServerServiceDefinition.builder(KeyValueServiceGrpc.SERVICE_NAME);
+        respond(keys, KeyValueServiceGrpc.getGetKeyMethod(), key);
+        respond(keys, KeyValueServiceGrpc.getTransactMethod(), TransactResponse.getDefaultInstance());
+        return server.addService(discovery.build())
                 .addService(registration.build())
+                .addService(keys.build())
                 .build()
                 .start()
                 .getPort();

@@ -1,5 +1,8 @@
 package io.serviceregistry.cli;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -7,6 +10,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.grpc.MethodDescriptor;
+import io.serviceregistry.cli.apply.InstanceImporter;
 import io.serviceregistry.cli.output.Terminal;
 import java.time.Instant;
 
@@ -15,27 +20,33 @@ import java.time.Instant;
 class ArchitectureTest {
 
     @ArchTest
-    static final ArchRule onlyThePublicClientCallsNodes = noClasses()
+    static final ArchRule onlyTheClientCallsNodes = noClasses()
             .that()
             .doNotBelongToAnyOf(StubGrpcServer.class) // used only to create the class archive
             .and()
+            .doNotBelongToAnyOf(LibraryPreloader.class) // only initializes classes
+            .and()
+            .doNotBelongToAnyOf(InstanceImporter.class) // converts the client's InstanceSpec
+            .and()
             .resideOutsideOfPackage("io.serviceregistry.cli.apply.backup")
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("io.grpc..", "io.serviceregistry.proto..", "io.serviceregistry.client.internal..")
-            .because("what the public client cannot do, an application cannot do either");
+            .dependOnClassesThat(resideInAnyPackage(
+                            "io.grpc..", "io.serviceregistry.proto..", "io.serviceregistry.client.internal..")
+                    .and(not(resideInAnyPackage(
+                            "io.serviceregistry.proto.v1",
+                            "io.serviceregistry.client.internal.admin",
+                            "io.serviceregistry.client.internal.backup")))
+                    .and(not(equivalentTo(MethodDescriptor.class))))
+            .because(
+                    "commands use the client's public API, or send the messages of the public schema through AdminCalls");
 
     @ArchTest
-    static final ArchRule theBackupReaderUsesOnlyTheDiskFormat = noClasses()
+    static final ArchRule theBackupReaderMakesNoCalls = noClasses()
             .that()
             .resideInAPackage("io.serviceregistry.cli.apply.backup")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.grpc..",
-                    "io.serviceregistry.proto.v1..",
-                    "io.serviceregistry.proto.peer..",
-                    "io.serviceregistry.client.internal..")
+            .resideInAnyPackage("io.grpc..", "io.serviceregistry.proto.peer..")
             .because("it reads files offline, and calls no node");
 
     @ArchTest

@@ -50,17 +50,6 @@ public record ClientConfig(
         }
     }
 
-    /** Creates the settings of a client that connects without TLS. */
-    public ClientConfig(
-            String name,
-            List<String> addresses,
-            Duration callDeadline,
-            Duration attemptTimeout,
-            Duration closeTimeout,
-            boolean learnMembers) {
-        this(name, addresses, callDeadline, attemptTimeout, closeTimeout, learnMembers, null);
-    }
-
     static Duration defaultAttempt(Duration callDeadline) {
         Duration share = callDeadline.dividedBy(ATTEMPTS_IN_DEADLINE);
         Duration atLeast = share.toMillis() > 0 ? share : callDeadline;

@@ -73,7 +73,7 @@ public record ClientStats(
      * @param registering the current number that are not registered and are trying to register
      * @param registered the current number that are registered and whose renewals succeed
      * @param unreachable the current number that are registered but get no response to renewals
-     * @param fenced the total that stopped because a newer registration replaced them
+     * @param fenced the current number that a newer registration has replaced, and that wait for it to end
      * @param rejected the total that the registry rejected permanently
      * @param closed the total that the application closed
      * @param lost the total number of leases that became unknown to the registry, which forces a re-registration

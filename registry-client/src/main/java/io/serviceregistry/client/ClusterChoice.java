@@ -1,6 +1,7 @@
 package io.serviceregistry.client;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the cluster that {@link RegistryClient#discovery} reads. A node serves a remote cluster from its mirror, without contacting it.
@@ -53,6 +54,17 @@ public record ClusterChoice(String name, int minHealthy) {
     /** Returns true if this choice requests failover. */
     public boolean isFailover() {
         return minHealthy > 0;
+    }
+
+    // Written out, because the first call of a generated equals or hashCode takes the JVM over 10 ms.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ClusterChoice that && name.equals(that.name) && minHealthy == that.minHealthy;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * name.hashCode() + minHealthy;
     }
 
     private static void requireInRange(int minHealthy) {

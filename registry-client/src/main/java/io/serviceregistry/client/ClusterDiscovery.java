@@ -5,6 +5,8 @@ import static io.serviceregistry.client.internal.call.BlockingCalls.join;
 import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.model.ClientResponseMapper;
+import io.serviceregistry.client.internal.model.PassingLookup;
+import io.serviceregistry.internal.ServiceName;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -35,16 +37,28 @@ public final class ClusterDiscovery {
 
     /** Looks up a service like {@link #discover}, without blocking. */
     public CompletableFuture<ClusterResult<ServiceInstances>> discoverAsync(ServiceQuery query) {
+        if (query.filter() == InstanceFilter.PASSING) {
+            PassingLookup lookup = new PassingLookup(query);
+            return discoverAsync(lookup.request())
+                    .thenApply(
+                            found -> new ClusterResult<>(lookup.select(found.value()), found.cluster(), found.stale()));
+        }
         runtime.requireOpen();
+        ServiceQuery resolved = query.inNamespace(runtime.namespace().resolve(query.namespace()));
         return runtime.router()
-                .read(query.namespace(), cluster, calls -> calls.discover(ClientRequestMapper.discover(query, cluster)))
+                .read(
+                        resolved.namespace(),
+                        cluster,
+                        calls -> calls.discover(ClientRequestMapper.discover(resolved, cluster)))
                 .thenApply(response ->
                         ClientResponseMapper.inCluster(ClientResponseMapper.instances(response), response.getHeader()));
     }
 
     /** Returns a lazy stream of the matching instances; see {@link RegistryClient#allInstances}. */
     public Stream<Instance> allInstances(ServiceQuery query) {
-        ServiceQuery paged = query.page().limit() == 0 ? query.withLimit(DEFAULT_PAGE_SIZE) : query;
+        // Each page of passing instances would transfer the whole service.
+        boolean pagedByNode = query.filter() != InstanceFilter.PASSING;
+        ServiceQuery paged = pagedByNode && query.page().limit() == 0 ? query.withLimit(DEFAULT_PAGE_SIZE) : query;
         return new PagedIterator<>(
                         query.page().token(),
                         token -> discover(paged.withPageToken(token)).value(),
@@ -69,13 +83,16 @@ public final class ClusterDiscovery {
                     "cluster: failover (expected: a name, because failover applies to one service)");
         }
         runtime.requireOpen();
+        String namespace = runtime.namespace().resolve(query.namespace());
+        ServicesQuery resolved = new ServicesQuery(namespace, query.pageSize(), query.pageToken(), query.read());
         return runtime.router()
                 .read(
-                        query.namespace(),
+                        namespace,
                         cluster,
-                        calls -> calls.listServices(ClientRequestMapper.listServices(query, cluster)))
-                .thenApply(response ->
-                        ClientResponseMapper.inCluster(ClientResponseMapper.services(response), response.getHeader()));
+                        calls -> calls.listServices(ClientRequestMapper.listServices(resolved, cluster)))
+                .thenApply(response -> ClientResponseMapper.inCluster(
+                        ClientResponseMapper.services(response, namespace.equals(ServiceName.ALL_NAMESPACES)),
+                        response.getHeader()));
     }
 
     /** Returns a lazy stream of the pages of {@link #listServices}; see {@link RegistryClient#allServices}. */

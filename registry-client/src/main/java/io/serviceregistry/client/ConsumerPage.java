@@ -33,6 +33,7 @@ public record ConsumerPage(
      * @param wholeNamespace true if the client gets the instances of all services, and so may not use this one
      * @param cluster the remote cluster whose mirror the client reads, or empty
      * @param nodeIds the nodes that served the client
+     * @param reportedService the unverified name of the service that the client reports as its own, or empty
      */
     public record Usage(
             String caller,
@@ -42,25 +43,10 @@ public record ConsumerPage(
             Duration idle,
             boolean wholeNamespace,
             String cluster,
-            List<String> nodeIds) {
-        private static final RecordAttachments<String> REPORTED_SERVICES = new RecordAttachments<>();
-
+            List<String> nodeIds,
+            String reportedService) {
         public Usage {
             nodeIds = List.copyOf(nodeIds);
-        }
-
-        /** Returns the unverified name of the service that the client says it belongs to, or an empty string. {@code equals} ignores it. */
-        public String reportedService() {
-            return REPORTED_SERVICES.getOrDefault(this, "");
-        }
-
-        /** Returns a copy with the given {@link #reportedService}. */
-        public Usage withReportedService(String service) {
-            Usage copy = new Usage(caller, address, protocol, openWatches, idle, wholeNamespace, cluster, nodeIds);
-            if (!service.isEmpty()) {
-                REPORTED_SERVICES.put(copy, service);
-            }
-            return copy;
         }
     }
 
@@ -81,7 +67,7 @@ public record ConsumerPage(
         OVERFLOWED,
         /** The node did not respond in time. */
         UNREACHABLE,
-        /** The node runs release 1.0.0 or older, or is still waiting to join. */
+        /** The node is still waiting to join. */
         UNSUPPORTED,
         /** A status that this client does not know. */
         UNRECOGNIZED

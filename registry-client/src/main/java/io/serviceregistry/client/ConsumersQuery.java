@@ -1,9 +1,11 @@
 package io.serviceregistry.client;
 
+import io.serviceregistry.internal.ServiceName;
+
 /**
  * A query for one page of the consumers of a service.
  *
- * @param namespace the namespace of the service
+ * @param namespace the namespace of the service, or empty for that of the client
  * @param service the name of the service
  * @param pageSize the maximum number of consumers to return, 1 to 1,000
  * @param pageToken the token from the previous page, or empty for the first page
@@ -15,9 +17,10 @@ public record ConsumersQuery(String namespace, String service, int pageSize, Str
         }
     }
 
-    /** Returns a query for the first 100 consumers of a service in the default namespace. */
+    /** Returns a query for the first 100 consumers of {@code NAMESPACE/SERVICE}, or of a service in the client's namespace. */
     public static ConsumersQuery of(String service) {
-        return new ConsumersQuery(InstanceKey.DEFAULT_NAMESPACE, service, 100, "");
+        ServiceName name = ServiceName.parse(service);
+        return new ConsumersQuery(name.namespace(), name.service(), 100, "");
     }
 
     /** Returns a copy of this query for the given namespace. */

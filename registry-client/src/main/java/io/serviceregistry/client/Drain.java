@@ -2,7 +2,6 @@ package io.serviceregistry.client;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param status DRAINING, OUT_OF_SERVICE or DOWN
  * @param reason a human-readable reason, at most 255 bytes
  * @param owner the person or team responsible for the override, at most 128 bytes
- * @param expiresAfter the lifetime in registry time, at most 30 days, or zero for no expiry. Null means 4 hours for a host, and otherwise zero
+ * @param expiresAfter the lifetime in registry time, at most 30 days, or zero for no expiry. Null means zero, except that the
+ *     override of a host ends 4 hours after its last instance has left
  * @param exceptServices at most 100 services to leave alone, each as {@code NAME} or {@code NAMESPACE/NAME}
  * @param ifAvailable true to fail with {@link ErrorReason#LAST_HEALTHY_INSTANCE} instead of leaving a service without a healthy instance
  */
@@ -64,14 +64,5 @@ public record Drain(
     /** Returns a copy with or without the condition that no service loses its last healthy instance. */
     public Drain withIfAvailable(boolean ifAvailable) {
         return new Drain(selection, status, reason, owner, expiresAfter, exceptServices, ifAvailable);
-    }
-
-    /** Returns the equivalent request that nodes before release 1.2.0 support too, or empty if there is none. */
-    public Optional<OverrideRequest> findOverrideRequest() {
-        return selection
-                .findScope()
-                .filter(scope -> exceptServices.isEmpty() && !ifAvailable)
-                .map(scope -> new OverrideRequest(
-                        scope, status, reason, owner, Duration.ZERO.equals(expiresAfter) ? null : expiresAfter));
     }
 }

@@ -121,5 +121,7 @@ public enum ErrorReason {
     /** A namespace cannot be given a home, because it has another one, or has instances, sessions or keys in this cluster. */
     NAMESPACE_IN_USE,
     /** A conditional override would leave a service without a healthy instance. */
-    LAST_HEALTHY_INSTANCE
+    LAST_HEALTHY_INSTANCE,
+    /** The namespace that should be deleted stores nothing. */
+    NAMESPACE_NOT_FOUND
 }

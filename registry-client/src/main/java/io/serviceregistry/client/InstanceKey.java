@@ -1,7 +1,9 @@
 package io.serviceregistry.client;
 
+import io.serviceregistry.internal.ServiceName;
 import java.util.Comparator;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The permanent identity of an instance. Two registrations with equal keys register the same instance.
@@ -9,31 +11,32 @@ import java.util.Objects;
  * <p>The registry validates the components. Each has 1 to 255 bytes: {@code [A-Za-z0-9._-]} for the namespace and the service, and visible
  * ASCII for the instance id.
  *
- * @param namespace the namespace; an empty string is replaced by {@link #DEFAULT_NAMESPACE}
+ * @param namespace the namespace, or empty for that of the client that is given the key. Keys from the registry and from a {@link
+ *     Registration} always have one. In comparisons and in {@link #toString}, an empty namespace counts as {@link #DEFAULT_NAMESPACE}
  * @param service the name of the service
  * @param instanceId the id of the instance, unique within the service
  */
 public record InstanceKey(String namespace, String service, String instanceId) implements Comparable<InstanceKey> {
 
-    private static final Comparator<InstanceKey> ORDER = Comparator.comparing(InstanceKey::namespace)
+    private static final Comparator<InstanceKey> ORDER = Comparator.comparing(InstanceKey::comparedNamespace)
             .thenComparing(InstanceKey::service)
             .thenComparing(InstanceKey::instanceId);
 
-    /** The namespace that is used if none is specified. */
+    /** The namespace of a client for which none is configured. */
     public static final String DEFAULT_NAMESPACE = "default";
 
     public InstanceKey {
         Objects.requireNonNull(namespace, "namespace");
         Objects.requireNonNull(service, "service");
         Objects.requireNonNull(instanceId, "instanceId");
-        if (namespace.isEmpty()) {
-            namespace = DEFAULT_NAMESPACE;
-        }
     }
 
-    /** Returns the key of an instance in the default namespace. */
+    /**
+     * Returns the key of an instance of {@code NAMESPACE/SERVICE}, or of a service in the namespace of the client that is given the key.
+     */
     public static InstanceKey of(String service, String instanceId) {
-        return new InstanceKey(DEFAULT_NAMESPACE, service, instanceId);
+        ServiceName name = ServiceName.parse(service);
+        return new InstanceKey(name.namespace(), name.service(), instanceId);
     }
 
     /** Compares by namespace, then by service, then by instance id. */
@@ -42,9 +45,26 @@ public record InstanceKey(String namespace, String service, String instanceId) i
         return ORDER.compare(this, other);
     }
 
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof InstanceKey key
+                && instanceId.equals(key.instanceId)
+                && service.equals(key.service)
+                && comparedNamespace().equals(key.comparedNamespace());
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * (31 * comparedNamespace().hashCode() + service.hashCode()) + instanceId.hashCode();
+    }
+
+    private String comparedNamespace() {
+        return namespace.isEmpty() ? DEFAULT_NAMESPACE : namespace;
+    }
+
     /** Returns the key as {@code namespace/service/instance}. */
     @Override
     public String toString() {
-        return namespace + '/' + service + '/' + instanceId;
+        return comparedNamespace() + '/' + service + '/' + instanceId;
     }
 }

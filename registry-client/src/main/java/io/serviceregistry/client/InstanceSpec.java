@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The immutable description of an instance to register. Start with {@link #of} and change the defaults with the {@code with} methods.
@@ -20,12 +21,15 @@ import java.util.Set;
  * @param key the identity of the instance
  * @param endpoints the addresses at which the instance accepts requests, at most 16; the first is the primary endpoint
  * @param metadata arbitrary key-value pairs, at most 64 and 8 KiB in total
- * @param tags arbitrary labels, at most 64
+ * @param tags arbitrary labels, at most 64. In a response, they include the exclusive tags that the instance holds
  * @param zone the failure domain, or empty for none
  * @param weight the load balancing weight relative to other instances of the service, 1 to 1,000,000
  * @param status the status that the instance reports
  * @param checks the health checks, at most 16
  * @param lease the TTL of the lease and the removal delay
+ * @param exclusiveTags the {@linkplain #withExclusiveTags exclusive tags} that the instance claims, whether or not it holds them
+ * @param withheldTags in a response, the ordinary tags that are omitted from {@code tags} because an instance of the service claims them as
+ *     exclusive. In a registration, they count as part of {@code tags}
  */
 public record InstanceSpec(
         InstanceKey key,
@@ -36,7 +40,9 @@ public record InstanceSpec(
         int weight,
         ReportedStatus status,
         List<Check> checks,
-        LeasePolicy lease) {
+        LeasePolicy lease,
+        Set<String> exclusiveTags,
+        Set<String> withheldTags) {
 
     /** The load balancing weight of an instance that specifies none. */
     public static final int DEFAULT_WEIGHT = 100;
@@ -48,7 +54,7 @@ public record InstanceSpec(
         Objects.requireNonNull(key, "key");
         endpoints = List.copyOf(endpoints);
         metadata = Collections.unmodifiableMap(new LinkedHashMap<>(metadata));
-        tags = Collections.unmodifiableSet(new LinkedHashSet<>(tags));
+        tags = orderedCopy(tags);
         Objects.requireNonNull(zone, "zone");
         if (weight <= 0) {
             throw new IllegalArgumentException("weight: " + weight + " (expected: > 0)");
@@ -56,6 +62,22 @@ public record InstanceSpec(
         Objects.requireNonNull(status, "status");
         checks = List.copyOf(checks);
         Objects.requireNonNull(lease, "lease");
+        exclusiveTags = orderedCopy(exclusiveTags);
+        withheldTags = orderedCopy(withheldTags);
+    }
+
+    /** Creates a spec without exclusive tags. */
+    public InstanceSpec(
+            InstanceKey key,
+            List<Endpoint> endpoints,
+            Map<String, String> metadata,
+            Set<String> tags,
+            String zone,
+            int weight,
+            ReportedStatus status,
+            List<Check> checks,
+            LeasePolicy lease) {
+        this(key, endpoints, metadata, tags, zone, weight, status, checks, lease, Set.of(), Set.of());
     }
 
     /** Returns a spec with status UP, the default weight and lease policy, and no endpoints. */
@@ -72,7 +94,7 @@ public record InstanceSpec(
                 LeasePolicy.DEFAULT);
     }
 
-    /** Returns a spec in the default namespace with status UP and one unnamed endpoint at {@code uri}. */
+    /** Returns a spec with status UP and one unnamed endpoint at {@code uri}. The service is named as in {@link InstanceKey#of}. */
     public static InstanceSpec of(String service, String instanceId, String uri) {
         return of(InstanceKey.of(service, instanceId)).withEndpoint("", uri);
     }
@@ -81,7 +103,8 @@ public record InstanceSpec(
     public InstanceSpec withEndpoint(String name, String uri) {
         List<Endpoint> more = new ArrayList<>(endpoints);
         more.add(new Endpoint(name, uri));
-        return new InstanceSpec(key, more, metadata, tags, zone, weight, status, checks, lease);
+        return new InstanceSpec(
+                key, more, metadata, tags, zone, weight, status, checks, lease, exclusiveTags, withheldTags);
     }
 
     /** Returns a copy of this spec with one metadata entry added or replaced. */
@@ -93,17 +116,53 @@ public record InstanceSpec(
 
     /** Returns a copy of this spec with all metadata replaced. */
     public InstanceSpec withMetadata(Map<String, String> metadata) {
-        return new InstanceSpec(key, endpoints, metadata, tags, zone, weight, status, checks, lease);
+        return new InstanceSpec(
+                key, endpoints, metadata, tags, zone, weight, status, checks, lease, exclusiveTags, withheldTags);
     }
 
     /** Returns a copy of this spec with all tags replaced. */
     public InstanceSpec withTags(Set<String> tags) {
-        return new InstanceSpec(key, endpoints, metadata, tags, zone, weight, status, checks, lease);
+        return new InstanceSpec(
+                key, endpoints, metadata, tags, zone, weight, status, checks, lease, exclusiveTags, withheldTags);
+    }
+
+    /**
+     * Returns a copy of this spec that claims the given tags, in place of its previous claims. The registry gives each to one claimant of the
+     * service at a time, which has it among its {@link #tags} for as long as its status is UP.
+     *
+     * <p>The registration fails with a {@link FeatureLevelTooLowException} until the cluster has reached feature level 14.
+     *
+     * @param exclusiveTags at most 8 tags of 1 to 63 characters from {@code a-z 0-9 _ -}
+     */
+    public InstanceSpec withExclusiveTags(Set<String> exclusiveTags) {
+        // A held tag must not become an ordinary one when its claim is given up.
+        Set<String> kept = new LinkedHashSet<>(tags);
+        kept.removeIf(tag -> this.exclusiveTags.contains(tag) && !exclusiveTags.contains(tag));
+        return new InstanceSpec(
+                key, endpoints, metadata, kept, zone, weight, status, checks, lease, exclusiveTags, withheldTags);
+    }
+
+    /** Returns true if the instance holds one of the exclusive tags that it claims. Meaningful only in a response. */
+    public boolean holdsExclusiveTag() {
+        return !Collections.disjoint(exclusiveTags, tags);
+    }
+
+    /** Returns a copy of this spec with the tags that were registered: it holds no exclusive tag, and no tag is withheld. */
+    public InstanceSpec withDeclaredTags() {
+        if (exclusiveTags.isEmpty() && withheldTags.isEmpty()) {
+            return this;
+        }
+        Set<String> declared = new TreeSet<>(tags);
+        declared.addAll(withheldTags);
+        declared.removeAll(exclusiveTags);
+        return new InstanceSpec(
+                key, endpoints, metadata, declared, zone, weight, status, checks, lease, exclusiveTags, Set.of());
     }
 
     /** Returns a copy of this spec with the given zone (failure domain). */
     public InstanceSpec withZone(String zone) {
-        return new InstanceSpec(key, endpoints, metadata, tags, zone, weight, status, checks, lease);
+        return new InstanceSpec(
+                key, endpoints, metadata, tags, zone, weight, status, checks, lease, exclusiveTags, withheldTags);
     }
 
     /**
@@ -112,7 +171,8 @@ public record InstanceSpec(
      * @throws IllegalArgumentException if {@code weight} is not positive
      */
     public InstanceSpec withWeight(int weight) {
-        return new InstanceSpec(key, endpoints, metadata, tags, zone, weight, status, checks, lease);
+        return new InstanceSpec(
+                key, endpoints, metadata, tags, zone, weight, status, checks, lease, exclusiveTags, withheldTags);
     }
 
     /**
@@ -135,16 +195,23 @@ public record InstanceSpec(
 
     /** Returns a copy of this spec with the given reported status. */
     public InstanceSpec withStatus(ReportedStatus status) {
-        return new InstanceSpec(key, endpoints, metadata, tags, zone, weight, status, checks, lease);
+        return new InstanceSpec(
+                key, endpoints, metadata, tags, zone, weight, status, checks, lease, exclusiveTags, withheldTags);
     }
 
     /** Returns a copy of this spec with all health checks replaced. */
     public InstanceSpec withChecks(List<Check> checks) {
-        return new InstanceSpec(key, endpoints, metadata, tags, zone, weight, status, checks, lease);
+        return new InstanceSpec(
+                key, endpoints, metadata, tags, zone, weight, status, checks, lease, exclusiveTags, withheldTags);
     }
 
     /** Returns a copy of this spec with the given lease policy. */
     public InstanceSpec withLease(LeasePolicy lease) {
-        return new InstanceSpec(key, endpoints, metadata, tags, zone, weight, status, checks, lease);
+        return new InstanceSpec(
+                key, endpoints, metadata, tags, zone, weight, status, checks, lease, exclusiveTags, withheldTags);
+    }
+
+    private static Set<String> orderedCopy(Set<String> values) {
+        return values.isEmpty() ? Collections.emptySet() : Collections.unmodifiableSet(new LinkedHashSet<>(values));
     }
 }

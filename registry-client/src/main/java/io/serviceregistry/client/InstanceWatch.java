@@ -2,6 +2,7 @@ package io.serviceregistry.client;
 
 import io.serviceregistry.client.internal.watch.ReconnectingWatch;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -35,6 +36,14 @@ public final class InstanceWatch implements AutoCloseable {
     /** Returns {@link #current()} together with the cluster that those instances came from. Never blocks. */
     public ClusterResult<WatchedInstances> currentInCluster() {
         return kept.currentInCluster();
+    }
+
+    /**
+     * If a service of the query did not exist at the last snapshot, and nothing has changed since, returns up to 10 namespaces in which the
+     * caller may discover a service of that name.
+     */
+    public List<String> otherNamespaces(String service) {
+        return kept.otherNamespaces(service);
     }
 
     /** Returns the current connection state of this watch. */

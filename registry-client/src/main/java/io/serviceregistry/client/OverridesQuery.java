@@ -3,7 +3,7 @@ package io.serviceregistry.client;
 import java.util.Objects;
 
 /**
- * A query for one page of the active status or weight overrides.
+ * A query for one page of the active weight overrides.
  *
  * @param namespace the namespace to restrict the result to, or empty for all namespaces
  * @param pageSize the maximum number of overrides to return, 1 to 1,000
@@ -12,7 +12,7 @@ import java.util.Objects;
  */
 public record OverridesQuery(String namespace, int pageSize, String pageToken, ReadOptions read) {
 
-    /** The default number of status overrides per page. */
+    /** The default number of overrides per page. */
     public static final int DEFAULT_PAGE_SIZE = 100;
 
     public OverridesQuery {
@@ -24,7 +24,7 @@ public record OverridesQuery(String namespace, int pageSize, String pageToken, R
         Objects.requireNonNull(read, "read");
     }
 
-    /** Returns a linearizable query for the first page of the status overrides in all namespaces. */
+    /** Returns a linearizable query for the first page of the overrides in all namespaces. */
     public static OverridesQuery all() {
         return new OverridesQuery("", DEFAULT_PAGE_SIZE, "", ReadOptions.linearizable());
     }

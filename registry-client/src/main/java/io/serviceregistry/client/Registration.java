@@ -2,6 +2,8 @@ package io.serviceregistry.client;
 
 import io.serviceregistry.client.internal.call.BlockingCalls;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
+import io.serviceregistry.client.internal.lease.Departure;
+import io.serviceregistry.client.internal.lease.UpdatableField;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +17,9 @@ import java.util.concurrent.CompletableFuture;
  * TTL. It keeps trying through outages of any length. If the registry no longer has the lease, the client re-registers with the latest
  * spec.
  *
- * <p>A registration stops on its own in only two cases: a newer registration of the same instance fences it, or the registry permanently
- * rejects it. Both are reported by {@link #state()} and to the {@link RegistrationListener}.
+ * <p>If a newer registration of the same instance replaces this one, this one is {@linkplain RegistrationState.Fenced fenced} until the newer
+ * one has ended. A registration stops on its own only if the registry permanently rejects it. Both are reported by {@link #state()} and to
+ * the {@link RegistrationListener}.
  *
  * <p>This class is thread-safe.
  */
@@ -28,23 +31,6 @@ public final class Registration implements AutoCloseable {
     Registration(AutoRenewedRegistration kept, Duration closeTimeout) {
         this.kept = kept;
         this.closeTimeout = closeTimeout;
-    }
-
-    /**
-     * Keeps this registration open if a newer one replaces it. Its state is then {@code Registering} instead of {@code Fenced}, and it
-     * registers again within seconds after the newer one has deregistered or expired, as after a failed deployment. Has no effect once
-     * this registration is fenced.
-     *
-     * @return this registration
-     */
-    public Registration reclaimWhenVacant() {
-        kept.reclaimWhenVacant();
-        return this;
-    }
-
-    /** Returns true if a newer registration has replaced this one, until this one has {@linkplain #reclaimWhenVacant reclaimed} the id. */
-    public boolean isReplaced() {
-        return kept.state().isReplaced();
     }
 
     /** Returns the current state of this registration. */
@@ -77,7 +63,7 @@ public final class Registration implements AutoCloseable {
      * @throws UnavailableException if the timeout elapses or the thread is interrupted. Its outcome refers only to the wait: the instance
      *     may already be registered, or may be later
      * @throws AccessRefusedException immediately, while the registry denies access
-     * @throws LeaseReplacedException if a newer registration has fenced this one
+     * @throws LeaseReplacedException immediately, while a newer registration has fenced this one
      * @throws RegistryException if the registry has permanently rejected the registration
      * @throws IllegalStateException if this registration is closed
      */
@@ -87,6 +73,7 @@ public final class Registration implements AutoCloseable {
             state = kept.state()
                     .await(
                             current -> current instanceof RegistrationState.Registered
+                                    || current instanceof RegistrationState.Fenced
                                     || current.isFinal()
                                     || refusal().isPresent(),
                             timeout.toNanos());
@@ -98,9 +85,9 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Returns a future that completes when the instance is first registered, on a client thread that may block. If the registration stops
-     * or access is denied first, the future fails with the exception that {@link #awaitRegistered} would throw. Cancelling the future does
-     * not affect the registration.
+     * Returns a future that completes when the instance is first registered, on a client thread that may block. If the registration stops,
+     * is fenced or is denied access first, the future fails with the exception that {@link #awaitRegistered} would throw. Cancelling the
+     * future does not affect the registration.
      */
     public CompletableFuture<RegistrationState.Registered> registered() {
         return kept.state().settled().thenApply(state -> registeredOrThrow(state, ""));
@@ -129,25 +116,27 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Changes the reported status of the instance. Later re-registrations also use the new status.
+     * Changes the reported status of the instance. Later re-registrations also use the new status. Each call is a write, even if
+     * it repeats the previous value, so it replaces a value that an operator has set in the meantime.
      *
      * @return a future without a timeout that completes when the registry has applied the change. It fails with
      *     {@link InvalidFieldException} if the value is rejected, and with {@link IllegalStateException} if the registration stops first
+     *     or is fenced. A fenced registration still uses the change when it registers again
      */
     public CompletableFuture<Void> updateStatus(ReportedStatus status) {
-        return kept.change(spec -> spec.withStatus(status));
+        return kept.change(spec -> spec.withStatus(status), UpdatableField.STATUS);
     }
 
     /** Replaces all metadata of the instance. The returned future behaves like that of {@link #updateStatus}. */
     public CompletableFuture<Void> updateMetadata(Map<String, String> metadata) {
         Map<String, String> copy = Map.copyOf(metadata);
-        return kept.change(spec -> spec.withMetadata(copy));
+        return kept.change(spec -> spec.withMetadata(copy), UpdatableField.METADATA);
     }
 
     /** Replaces all health checks of the instance. The returned future behaves like that of {@link #updateStatus}. */
     public CompletableFuture<Void> updateChecks(List<Check> checks) {
         List<Check> copy = List.copyOf(checks);
-        return kept.change(spec -> spec.withChecks(copy));
+        return kept.change(spec -> spec.withChecks(copy), UpdatableField.CHECKS);
     }
 
     /**
@@ -159,7 +148,7 @@ public final class Registration implements AutoCloseable {
         if (weight <= 0) {
             throw new IllegalArgumentException("weight: " + weight + " (expected: > 0)");
         }
-        return kept.change(spec -> spec.withWeight(weight));
+        return kept.change(spec -> spec.withWeight(weight), UpdatableField.WEIGHT);
     }
 
     /** Starts to {@linkplain #close close} this registration without blocking, and returns a future that completes when it has stopped. */
@@ -168,9 +157,31 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
+     * Like {@link #close}, but reports a crash: the instance counts as lost, and its service raises an alert if it has no other instance.
+     * Call this before {@code System.exit} with a failure, whose exit code the shutdown hook cannot see.
+     *
+     * @param reason the cause for the change history, which keeps 255 characters. It should contain no secrets
+     * @return false if the registry has not recorded the crash, for example because it is unreachable or its feature level is below 14
+     */
+    public boolean closeAsCrashed(String reason) {
+        BlockingCalls.await(closeAsCrashedAsync(reason), closeTimeout.plusSeconds(1));
+        return kept.isCrashRecorded();
+    }
+
+    /** Like {@link #closeAsCrashed}, but does not block. The future completes when this registration has stopped. */
+    public CompletableFuture<Boolean> closeAsCrashedAsync(String reason) {
+        Departure crash = Departure.crash(reason);
+        return state().isFinal()
+                ? CompletableFuture.completedFuture(kept.isCrashRecorded())
+                : kept.close(closeTimeout, crash).thenApply(closed -> kept.isCrashRecorded());
+    }
+
+    /**
      * Stops renewing the lease and deregisters the instance, unless {@link RegistrationOptions#deregisterOnClose} is false. The request
      * carries the lease id, so it never removes a newer registration. Blocks for up to the client's close timeout; if deregistration fails,
      * the lease is left to expire. Has no effect if this registration has already stopped.
+     *
+     * <p>Reports a planned stop, unless the JVM is exiting because of an uncaught exception.
      */
     @Override
     public void close() {

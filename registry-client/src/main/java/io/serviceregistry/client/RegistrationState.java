@@ -12,10 +12,11 @@ import java.time.Instant;
  * Unreachable              --renewal succeeds---------------> Registered
  * Registered, Unreachable  --lease unknown------------------> Registering
  * any non-final state      --newer registration-------------> Fenced
+ * Fenced                   --newer registration has ended---> Registered
  * any non-final state      --close()------------------------> Closed
  * </pre>
  *
- * <p>{@code Fenced}, {@code Rejected} and {@code Closed} are final.
+ * <p>{@code Rejected} and {@code Closed} are final.
  */
 public sealed interface RegistrationState {
 
@@ -51,17 +52,12 @@ public sealed interface RegistrationState {
     record Unreachable(long leaseId, long revision, Instant since) implements RegistrationState {}
 
     /**
-     * A newer registration of the instance has replaced this one. The client never re-registers automatically; that decision is left to the
-     * application. See {@link Registration#reclaimWhenVacant}.
+     * A newer registration of the instance has replaced this one. The client registers again within seconds after the newer one has
+     * deregistered or expired, as after a failed deployment. To prevent that, close the registration.
      *
      * @param leaseId the replaced lease, or 0 if the client never received a lease id
      */
-    record Fenced(long leaseId) implements RegistrationState {
-        @Override
-        public boolean isFinal() {
-            return true;
-        }
-    }
+    record Fenced(long leaseId) implements RegistrationState {}
 
     /**
      * The registry has permanently rejected the registration, because the spec is invalid or the instance had to be absent but exists.

@@ -2,12 +2,13 @@ package io.serviceregistry.client;
 
 import static io.serviceregistry.client.internal.call.BlockingCalls.join;
 
+import io.grpc.ClientInterceptor;
 import io.serviceregistry.client.federation.RemoteLink;
 import io.serviceregistry.client.federation.RemoteLinks;
 import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.ConsumerInterceptor;
+import io.serviceregistry.client.internal.DefaultNamespace;
 import io.serviceregistry.client.internal.DependencyCheck;
-import io.serviceregistry.client.internal.backup.BackupFileVerifier;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.channel.BearerToken;
 import io.serviceregistry.client.internal.kv.RemoteKeyValueStore;
@@ -18,7 +19,6 @@ import io.serviceregistry.client.kv.KeyStoreDescription;
 import io.serviceregistry.client.kv.KeyValueStore;
 import io.serviceregistry.client.lock.LockClient;
 import io.serviceregistry.internal.ConsumerHeader;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,13 +29,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of the service registry, which registers instances, discovers services and administers the cluster.
+ * A client of the service registry, which registers instances, discovers services and controls their traffic.
  *
  * <pre>{@code
  * try (RegistryClient client = RegistryClient.builder()
@@ -49,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p><b>Retries.</b> A call is retried on other nodes until one responds or the call deadline passes. All attempts of a write carry the
- * same request id, so the registry applies it at most once. Writes without an id, such as membership changes, are retried only if safe.
+ * same request id, so the registry applies it at most once.
  *
  * <p><b>Errors.</b> Besides the exceptions listed for each method, any call may throw {@link UnavailableException} if it was not applied in
  * time or {@link AccessRefusedException} if access is denied, and any write may throw {@link IndeterminateException} if its outcome is
@@ -68,8 +67,8 @@ public final class RegistryClient implements AutoCloseable {
     private final ClientRuntime runtime;
     private final AsyncRegistryClient async;
 
-    private RegistryClient(ClientConfig config, ClientCredentials credentials, ConsumerInterceptor consumer) {
-        this.runtime = new ClientRuntime(config, credentials, consumer);
+    private RegistryClient(ClientRuntime runtime) {
+        this.runtime = runtime;
         this.async = new AsyncRegistryClient(runtime);
     }
 
@@ -88,31 +87,28 @@ public final class RegistryClient implements AutoCloseable {
         return new ClusterDiscovery(runtime, cluster);
     }
 
-    /** Returns the locks, leader elections and sessions of the default namespace. */
+    /** Returns the locks, leader elections and sessions of the client's namespace. */
     public LockClient locks() {
-        return locks(InstanceKey.DEFAULT_NAMESPACE);
+        return locks(namespace());
     }
 
     /** Returns the locks, leader elections and sessions of a namespace. */
     public LockClient locks(String namespace) {
-        return new RemoteLockClient(runtime.coordination(), namespace);
+        return new RemoteLockClient(runtime.coordination(), runtime.namespace().resolve(namespace));
     }
 
-    /** Returns the key-value store of the default namespace. */
+    /** Returns the key-value store of the client's namespace. */
     public KeyValueStore kv() {
-        return kv(InstanceKey.DEFAULT_NAMESPACE);
+        return kv(namespace());
     }
 
     /** Returns the key-value store of a namespace. */
     public KeyValueStore kv(String namespace) {
-        return new RemoteKeyValueStore(runtime.coordination(), namespace);
+        return new RemoteKeyValueStore(
+                runtime.coordination(), runtime.namespace().resolve(namespace));
     }
 
-    /**
-     * Describes the key-value store of the cluster to which this client connects. Needs {@code kv-read} on at least one key.
-     *
-     * @throws FeatureLevelTooLowException if the node is too old
-     */
+    /** Describes the key-value store of the cluster to which this client connects. Needs {@code kv-read} on at least one key. */
     public KeyStoreDescription describeKeyStore() {
         runtime.requireOpen();
         return RemoteKeyValueStore.describe(runtime.calls());
@@ -121,6 +117,11 @@ public final class RegistryClient implements AutoCloseable {
     /** Returns the name of this client, as used in logs, thread names and metrics. */
     public String name() {
         return runtime.config().name();
+    }
+
+    /** Returns the namespace of the keys and queries that name none. */
+    public String namespace() {
+        return runtime.namespace().name();
     }
 
     /** Returns the random id of this client, which is part of its request ids in the configured cluster. */
@@ -135,7 +136,7 @@ public final class RegistryClient implements AutoCloseable {
 
     /**
      * Registers an instance and renews its lease in the background, through outages of any length, until the registration is closed or
-     * fenced. Returns immediately; use {@link Registration#awaitRegistered} to wait. An orderly JVM exit, such as on SIGTERM, closes the
+     * rejected. Returns immediately; use {@link Registration#awaitRegistered} to wait. An orderly JVM exit, such as on SIGTERM, closes the
      * registration.
      */
     public Registration keepRegistered(InstanceSpec spec) {
@@ -291,78 +292,9 @@ public final class RegistryClient implements AutoCloseable {
         return discovery(ClusterChoice.DEFAULT).allServices(query);
     }
 
-    /** Returns one page of the namespaces that have at least one instance, sorted by name. */
-    public NamespacePage listNamespaces(NamespacesQuery query) {
-        return join(async.listNamespaces(query), false);
-    }
-
-    /** Returns the status of any reachable registry node. */
-    public NodeStatus status() {
-        return join(async.status(), false);
-    }
-
-    /** Returns the status of the registry node at the given "host:port" address, which need not be one of the configured addresses. */
-    public NodeStatus status(String address) {
-        return join(async.status(address), false);
-    }
-
-    /** Returns the members of the registry cluster. */
-    public Members listMembers() {
-        return join(async.listMembers(), false);
-    }
-
-    /** Returns the result of {@link #status(String)} with further details. */
-    public NodeDetails<NodeStatus> statusDetails(String address) {
-        return join(async.statusDetails(address), false);
-    }
-
-    /** Returns the members of the registry cluster with further details, sorted by node id. */
-    public List<NodeDetails<Member>> listMemberDetails() {
-        return join(async.listMemberDetails(), false);
-    }
-
-    /**
-     * Sets or replaces the status override of an instance, a service or a zone.
-     *
-     * @throws FeatureLevelTooLowException if the scope is a service or a zone, and a cluster member is too old to support that
-     * @throws LimitExceededException if the maximum number of overrides has been reached
-     */
-    public AnswerHeader setOverride(OverrideRequest override) {
-        return join(async.setOverride(override), true);
-    }
-
-    /** Sets a status override like {@link #setOverride}, and also returns the number of registered instances in its scope. */
-    public OverrideAnswer overrideStatus(OverrideRequest override) {
-        return join(async.overrideStatus(override), true);
-    }
-
-    /**
-     * Removes the status override of an instance.
-     *
-     * @throws OverrideNotFoundException if the instance has no override of its own
-     */
-    public AnswerHeader clearOverride(InstanceKey key) {
-        return join(async.clearOverride(key), true);
-    }
-
-    /**
-     * Removes the status override with exactly this scope. Other overrides that affect the same instances remain.
-     *
-     * @throws OverrideNotFoundException if no override has this scope
-     */
-    public AnswerHeader clearOverride(OverrideScope scope) {
-        return join(async.clearOverride(scope), true);
-    }
-
-    /** Returns one page of the active status overrides: first those of instances, then of services, then of zones. */
-    public OverridePage listOverrides(OverridesQuery query) {
-        return join(async.listOverrides(query), false);
-    }
-
     /**
      * Sets or replaces a weight override. Status overrides are not affected.
      *
-     * @throws FeatureLevelTooLowException if the cluster is below feature level 11
      * @throws LimitExceededException if the maximum number of overrides has been reached
      */
     public AnswerHeader setWeightOverride(WeightOverrideRequest override) {
@@ -378,47 +310,31 @@ public final class RegistryClient implements AutoCloseable {
         return join(async.clearWeightOverride(scope), true);
     }
 
-    /** Returns one page of the active weight overrides. */
-    public WeightOverridePage listWeightOverrides(OverridesQuery query) {
-        return join(async.listWeightOverrides(query), false);
-    }
-
     /** Sets or replaces the status override of a selection of instances, and returns its effect. */
     public DrainEffect drain(Drain drain) {
         return join(async.drain(drain), true);
     }
 
-    /** Returns the effect that {@link #drain(Drain)} would have, and changes nothing. */
-    public DrainEffect previewDrain(Drain drain) {
-        return join(async.previewDrain(drain), false);
-    }
-
-    /** Like {@link #previewDrain}, and also returns the share of the calls of each group before and after. */
+    /** Returns the effect that {@link #drain} would have, with each group's share of the calls before and after. Changes nothing. */
     public TrafficPreview<DrainEffect> previewTraffic(Drain drain) {
         return join(async.previewTraffic(drain), false);
     }
 
-    /** Removes the status override of exactly this selection. */
+    /**
+     * Removes the status override of exactly this selection. Other overrides that affect the same instances remain.
+     *
+     * @throws OverrideNotFoundException if no override has this selection
+     */
     public AnswerHeader undrain(InstanceSelection selection) {
         return join(async.undrain(selection), true);
     }
 
-    /** Returns one page of all status overrides. {@link #listOverrides} has only those of an instance, a service or a zone. */
-    public DrainPage listDrains(OverridesQuery query) {
-        return join(async.listDrains(query), false);
-    }
-
-    /** Sets or edits a weight override, and returns its effect. {@link #clearWeightOverride} removes it. Needs feature level 12. */
+    /** Sets or edits a weight override, and returns its effect. {@link #clearWeightOverride} removes it. */
     public ShiftEffect shiftTraffic(TrafficShift shift) {
         return join(async.shiftTraffic(shift), true);
     }
 
-    /** Returns the effect that {@link #shiftTraffic(TrafficShift)} would have, and changes nothing. */
-    public ShiftEffect previewTrafficShift(TrafficShift shift) {
-        return join(async.previewTrafficShift(shift), false);
-    }
-
-    /** Like {@link #previewTrafficShift}, and also returns the share of the calls of each group before and after. */
+    /** Returns the effect that {@link #shiftTraffic} would have, with each group's share of the calls before and after. Changes nothing. */
     public TrafficPreview<ShiftEffect> previewTraffic(TrafficShift shift) {
         return join(async.previewTraffic(shift), false);
     }
@@ -428,209 +344,19 @@ public final class RegistryClient implements AutoCloseable {
         return join(async.listTrafficShifts(query), false);
     }
 
-    /**
-     * Replaces the quota of a namespace in the cluster that this client connects to. A limit of 0 means that there is none. Existing data
-     * stays even if it exceeds the quota, and writes that add more fail with {@link LimitExceededException}.
-     *
-     * @throws FeatureLevelTooLowException if the cluster is below feature level 12
-     */
-    public AnswerHeader setQuota(String namespace, long maxInstances, long maxSizeBytes) {
-        return join(async.setQuota(namespace, maxInstances, maxSizeBytes), true);
-    }
-
-    /** Returns the size of the cluster's data, and one page of the usage and the quotas of its namespaces. */
-    public UsagePage listUsage(NamespacesQuery query) {
-        return join(async.listUsage(query), false);
-    }
-
-    /**
-     * Ends self-preservation for a service, so that its expired instances no longer count as healthy. The registry starts self-preservation
-     * after a mass expiry, which is more likely a network failure than a failure of the instances.
-     *
-     * @throws ServiceNotHeldException if the service is not in self-preservation
-     */
-    public AnswerHeader releaseHold(String namespace, String service) {
-        return join(async.releaseHold(namespace, service), true);
-    }
-
-    /**
-     * Raises the time limit of a service's self-preservation, which still ends early if enough instances recover.
-     *
-     * @param minRemaining the time that must be left from now, from one second to 24 hours. A later time limit is kept
-     * @throws ServiceNotHeldException if the service is not in self-preservation
-     */
-    public AnswerHeader extendHold(String namespace, String service, Duration minRemaining) {
-        return join(async.extendHold(namespace, service, minRemaining), true);
-    }
-
-    /**
-     * Explains why instances of a service get no calls. Uses only the namespace, service, selector and read options of the query.
-     *
-     * @throws FeatureLevelTooLowException if the nodes run release 1.2.0 or earlier
-     */
+    /** Explains why instances of a service get no calls. Uses only the namespace, service, selector and read options of the query. */
     public TrafficExplanation explainTraffic(ServiceQuery query) {
         return join(async.explainTraffic(query), false);
     }
 
-    /**
-     * Explains why an instance gets no calls. If it is not registered, {@link TrafficExplanation#matching} is 0.
-     *
-     * @throws FeatureLevelTooLowException if the nodes run release 1.2.0 or earlier
-     */
+    /** Explains why an instance gets no calls. If it is not registered, {@link TrafficExplanation#matching} is 0. */
     public TrafficExplanation explainTraffic(InstanceKey key, ReadOptions read) {
         return join(async.explainTraffic(key, read), false);
-    }
-
-    /** Returns one page of the services in self-preservation. */
-    public HoldPage listHolds(IncidentQuery query) {
-        return join(async.listHolds(query), false);
-    }
-
-    /** Returns one page of the recently lost instances, and the mass expiries. */
-    public LossPage listLosses(IncidentQuery query) {
-        return join(async.listLosses(query), false);
-    }
-
-    /** Returns one page of the changes that match a search, with the zones and endpoints of their instances. */
-    public HistorySearchPage searchHistory(HistorySearch search) {
-        return join(async.searchHistory(search), false);
-    }
-
-    /**
-     * Adds a node to the cluster, and returns when it has caught up and is a voter. If the call times out, the node may still be added, and
-     * it is safe to retry.
-     *
-     * @throws MembershipRefusedException if the node is unreachable or not new, if another membership change is in progress, or if the
-     *     change would leave no responsive majority
-     */
-    public AnswerHeader addMember(NewMember member) {
-        return join(async.addMember(member), true);
-    }
-
-    /**
-     * Permanently removes a member from the cluster. The client does not retry after an attempt that may have succeeded.
-     *
-     * @throws MemberNotFoundException if the node is not a member
-     * @throws MembershipRefusedException if another membership change is in progress, if the change would leave no responsive majority, or
-     *     if the node is the only member
-     */
-    public AnswerHeader removeMember(String nodeId) {
-        return join(async.removeMember(nodeId), true);
-    }
-
-    /**
-     * Replaces the lost disk of a member that runs with an empty data directory, and returns when the member votes again. If the outcome
-     * is indeterminate, call it again to resume the replacement.
-     *
-     * @throws MemberNotFoundException if there is no such member
-     * @throws MembershipRefusedException if the member has its data, if it does not respond, or if no majority of the members responds
-     */
-    public AnswerHeader replaceMember(String nodeId) {
-        return join(async.replaceMember(nodeId), true);
-    }
-
-    /**
-     * Creates a new, empty cluster from nodes that have no data. Returns false, and changes nothing, if the cluster exists.
-     *
-     * @throws UnavailableException unless all configured members can reach each other
-     */
-    public boolean bootstrapCluster() {
-        return join(async.bootstrapCluster(), true);
-    }
-
-    /**
-     * Raises a held feature level to the highest supported one, and returns it. Afterwards, no member can be rolled back. Idempotent.
-     *
-     * @throws MembershipRefusedException unless all members respond and support the same level
-     */
-    public int finalizeUpgrade() {
-        return join(async.finalizeUpgrade(), true);
-    }
-
-    /**
-     * Transfers Raft leadership to the given node. The client does not retry after an attempt that may have succeeded.
-     *
-     * @throws MembershipRefusedException if a membership change is in progress
-     */
-    public AnswerHeader transferLeadership(String nodeId) {
-        return join(async.transferLeadership(nodeId), true);
-    }
-
-    /** Transfers Raft leadership to any other node. The client does not retry after an attempt that may have succeeded. */
-    public AnswerHeader transferLeadership() {
-        return transferLeadership("");
-    }
-
-    /** Returns the authenticated identity of this client and its permissions. */
-    public Identity whoAmI() {
-        return join(async.whoAmI(), false);
-    }
-
-    /** Returns the identity provider at which people sign in. Needs no credentials, but a node of release 1.3.0 or later. */
-    public SignOnSettings describeSignOn() {
-        return join(async.describeSignOn(), false);
-    }
-
-    /** Like {@link #describeSignOn()}, for the node at {@code address}. A node before release 1.3.0 reports its ids, but no provider. */
-    public SignOnSettings describeSignOn(String address) {
-        return join(async.describeSignOn(address), false);
-    }
-
-    /**
-     * Creates or replaces the grant that defines the permissions of one principal.
-     *
-     * @throws TokenExistsException if the request is for a new token whose name is already in use
-     * @throws GrantNotFoundException if the request is for an existing token, but no token has that name
-     * @throws LimitExceededException if the maximum number of grants has been reached
-     */
-    public AnswerHeader setGrant(GrantRequest grant) {
-        return join(async.setGrant(grant), true);
-    }
-
-    /**
-     * Revokes the grant of a principal. Revoking the grant of a token also invalidates the token.
-     *
-     * @throws GrantNotFoundException if the principal has no grant
-     */
-    public AnswerHeader revokeGrant(String who) {
-        return join(async.revokeGrant(who), true);
-    }
-
-    /** Returns one page of the permission grants. An empty page token requests the first page. */
-    public GrantPage listGrants(String pageToken, ReadOptions read) {
-        return join(async.listGrants(pageToken, read), false);
-    }
-
-    /**
-     * Enables ({@code CLOSED}) or disables ({@code OPEN}) the enforcement of access control for the cluster.
-     *
-     * @throws InvalidFieldException if {@code OPEN} is requested at a node that is configured with {@code auth.mode: closed}
-     */
-    public AnswerHeader setAccessMode(AccessMode mode) {
-        return join(async.setAccessMode(mode), true);
-    }
-
-    /**
-     * Returns the recent callers that lacked a permission at the node with the given "host:port" address. Each node tracks only its own
-     * callers.
-     */
-    public MissingRights listMissingRights(String address) {
-        return join(async.listMissingRights(address), false);
-    }
-
-    /** Returns the diagnostic reports of the node at "host:port". Needs no quorum, and requires {@link Verb#OPERATE} on everything. */
-    public NodeDiagnostics diagnostics(String address) {
-        return join(async.diagnostics(address), false);
     }
 
     /** Returns one page of the clients that watch a service or have recently read it in this cluster. Needs no quorum. */
     public ConsumerPage listConsumers(ConsumersQuery query) {
         return join(async.listConsumers(query), false);
-    }
-
-    /** Returns one page of the change history of a service: who changed its instances, and why. */
-    public HistoryPage listHistory(HistoryQuery query) {
-        return join(async.listHistory(query), false);
     }
 
     /** Returns the remote clusters in failover order, with the mirrors of any reachable node. */
@@ -650,7 +376,6 @@ public final class RegistryClient implements AutoCloseable {
      *     takes away from it. The node changes nothing if that fails
      * @throws RegistryException with {@link ErrorReason#REMOTE_CHECK_FAILED} or {@link ErrorReason#NAMESPACE_IN_USE}
      * @throws LimitExceededException if the maximum number of remote clusters has been reached
-     * @throws FeatureLevelTooLowException if a cluster member is too old to support federation
      */
     public AnswerHeader setRemote(RemoteLink link, boolean check) {
         return join(async.setRemote(link, check), true);
@@ -672,69 +397,6 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
-     * Lets a cluster that was restored from a backup grant locks early. Requires the admin permission.
-     *
-     * @param skipWait true if all holders from before the restore have stopped
-     * @param skipRemotes true if the remotes that have not reported took over no namespace of this cluster
-     * @param reclaimNamespace a suspended namespace that has not moved to another cluster, or an empty string
-     */
-    public AnswerHeader resumeLocks(boolean skipWait, boolean skipRemotes, String reclaimNamespace) {
-        return join(async.resumeLocks(skipWait, skipRemotes, reclaimNamespace), true);
-    }
-
-    /**
-     * Downloads a backup of the whole registry at one log index, and overwrites an existing file with it. If the sending node fails, or
-     * sends nothing for as long as the call deadline, the download restarts from another node. The total duration is not limited.
-     *
-     * <p>On return, the file is complete, verified and fsynced. After an exception its content is undefined.
-     *
-     * @throws BackupDamagedException if the downloaded backup fails verification
-     * @throws IOException if the file does not exist or cannot be written
-     */
-    public BackupSummary backup(Path file, ReadOptions read, BackupProgress progress) throws IOException {
-        return runtime.backup(file, read, progress);
-    }
-
-    /**
-     * Registers an instance of the Consul or Eureka API from a backup, with its identity in that protocol. Requires {@link Verb#REGISTER}
-     * on all services of the namespace.
-     *
-     * @throws InstanceExistsException if the instance exists, and the given lease id is 0
-     * @throws LeaseReplacedException if the instance has a newer lease than the given one
-     * @throws FeatureLevelTooLowException if the node runs release 1.0.0 or earlier
-     */
-    public AnswerHeader importInstance(ProtocolInstance instance) {
-        return join(async.importInstance(instance), true);
-    }
-
-    /**
-     * Validates an instance for {@link #importInstance}, and returns the stored instance that it would replace. Writes nothing. Also
-     * requires {@link Verb#DISCOVER} on all services of the namespace.
-     */
-    public Optional<ProtocolInstance> previewImport(ProtocolInstance instance) {
-        return join(async.previewImport(instance), false);
-    }
-
-    /**
-     * Verifies a backup file and returns its metadata, without contacting the registry.
-     *
-     * @throws BackupDamagedException if the file is corrupt, truncated or not a backup
-     * @throws IOException if the file cannot be read
-     */
-    public static BackupSummary verifyBackup(Path file) throws IOException {
-        return verifyBackup(file, looked -> {});
-    }
-
-    /**
-     * Verifies a backup file like {@link #verifyBackup(Path)}, and reports the progress.
-     *
-     * @param progress receives the number of bytes verified so far, on the calling thread
-     */
-    public static BackupSummary verifyBackup(Path file, LongConsumer progress) throws IOException {
-        return BackupFileVerifier.verify(file, progress);
-    }
-
-    /**
      * Returns a snapshot of the counters and gauges of this client. Never blocks, and takes time proportional to the number of
      * registrations, watches and views. The values no longer change after the client is closed.
      */
@@ -752,6 +414,11 @@ public final class RegistryClient implements AutoCloseable {
         runtime.removeObserver(observer);
     }
 
+    /** Runs an action at the end of {@link #close}, or immediately if this client is closed. An exception from the action is ignored. */
+    public void onClose(Runnable action) {
+        runtime.onClose(action);
+    }
+
     /**
      * Closes all registrations, which deregisters them unless their options prevent it, and releases all locks. Then cancels all views,
      * watches and calls. Blocks for at most the close timeout plus about four seconds. Has no effect if this client is already closed.
@@ -767,6 +434,8 @@ public final class RegistryClient implements AutoCloseable {
         private final List<String> addresses = new ArrayList<>();
         private final Map<String, ClientTlsFiles> tlsByCluster = new HashMap<>();
         private final Map<String, BearerToken> tokenByCluster = new HashMap<>();
+        private final List<ClientInterceptor> interceptors = new ArrayList<>();
+        private @Nullable DefaultNamespace namespace;
         private String name = "registry-client";
         private Duration callDeadline = Duration.ofSeconds(10);
         private Duration closeTimeout = Duration.ofSeconds(3);
@@ -790,6 +459,64 @@ public final class RegistryClient implements AutoCloseable {
         /** Adds seed nodes as "host:port"; at least one is required. */
         public Builder addresses(Collection<String> more) {
             addresses.addAll(more);
+            return this;
+        }
+
+        /**
+         * Sets the namespace of the keys and queries that name none. The default is the variable {@code REGISTRY_NAMESPACE}, then
+         * "default".
+         *
+         * @throws IllegalArgumentException if the name is not a valid namespace
+         */
+        public Builder namespace(String namespace) {
+            this.namespace = new DefaultNamespace(namespace);
+            return this;
+        }
+
+        /**
+         * Reads the settings that have no value yet from {@code REGISTRY_ADDRESSES}, {@code REGISTRY_TOKEN_FILE} or {@code REGISTRY_TOKEN},
+         * {@code REGISTRY_CA}, {@code REGISTRY_CERT}, {@code REGISTRY_KEY} and {@code REGISTRY_REPORTED_SERVICE}. Without any address, the
+         * client uses the local cluster.
+         *
+         * @throws IllegalArgumentException if a variable is invalid
+         */
+        public Builder fromEnvironment() {
+            return fromEnvironment(System.getenv());
+        }
+
+        Builder fromEnvironment(Map<String, String> variables) {
+            EnvironmentSettings environment = new EnvironmentSettings(variables);
+            if (addresses.isEmpty()) {
+                addresses.addAll(environment.addresses());
+            }
+            if (namespace == null) {
+                namespace = DefaultNamespace.ofVariable(variables.get(DefaultNamespace.VARIABLE));
+            }
+            if (reportedService == null) {
+                reportedService = environment
+                        .find("REGISTRY_REPORTED_SERVICE")
+                        .map(service -> ConsumerHeader.requireService("REGISTRY_REPORTED_SERVICE", service))
+                        .orElse(null);
+            }
+            if (tls == null) {
+                tls = environment.findTls().orElse(null);
+            }
+            if (token == null) {
+                token = environment
+                        .find("REGISTRY_TOKEN_FILE")
+                        .map(file -> BearerToken.fromFile(Path.of(file)))
+                        .or(() -> environment.find("REGISTRY_TOKEN").map(text -> BearerToken.of(() -> text)))
+                        .orElse(null);
+            }
+            return this;
+        }
+
+        /**
+         * Adds a gRPC interceptor to every connection, for example for tracing. It sees each attempt of a call, and also the streams of
+         * renewals and watches. It must not block. As in gRPC, the last one that was added runs first.
+         */
+        public Builder interceptor(ClientInterceptor interceptor) {
+            interceptors.add(Objects.requireNonNull(interceptor, "interceptor"));
             return this;
         }
 
@@ -842,7 +569,8 @@ public final class RegistryClient implements AutoCloseable {
 
         /**
          * Sets whether the client discovers the cluster members and uses those that are reachable at their advertised addresses. The
-         * default is true. The seed nodes from {@link #addresses} are always retained.
+         * default is true. The seed nodes from {@link #addresses} are always retained. If none of them is a member's own address, the
+         * client stays with them.
          */
         public Builder learnMembers(boolean learnMembers) {
             this.learnMembers = learnMembers;
@@ -882,7 +610,7 @@ public final class RegistryClient implements AutoCloseable {
          * node has reported both ids on that connection; any other node counts as unreachable. A call for a namespace whose home is
          * another cluster fails with {@link ErrorReason#WRONG_CLUSTER}, unless {@link #clusterToken} sets a token for that cluster.
          *
-         * @param foundingId the {@linkplain SignOnSettings#foundingId bootstrap id} of the cluster
+         * @param foundingId the bootstrap id of the cluster, which every response header has as {@code founding_id}
          */
         public Builder confinedToken(Supplier<String> token, String clusterId, long foundingId) {
             this.token = BearerToken.confined(
@@ -931,10 +659,14 @@ public final class RegistryClient implements AutoCloseable {
         public RegistryClient build() {
             DependencyCheck.run();
             Duration attempt = attemptTimeout == null ? ClientConfig.defaultAttempt(callDeadline) : attemptTimeout;
-            return new RegistryClient(
+            return new RegistryClient(new ClientRuntime(
                     new ClientConfig(name, addresses, callDeadline, attempt, closeTimeout, learnMembers, tls),
                     new ClientCredentials(tls == null ? null : tls.files(), token, tlsByCluster, tokenByCluster),
-                    new ConsumerInterceptor(listedAsConsumer, reportedService));
+                    namespace == null
+                            ? DefaultNamespace.ofVariable(System.getenv(DefaultNamespace.VARIABLE))
+                            : namespace,
+                    new ConsumerInterceptor(listedAsConsumer, reportedService),
+                    List.copyOf(interceptors)));
         }
     }
 }

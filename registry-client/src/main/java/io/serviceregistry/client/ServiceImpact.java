@@ -1,7 +1,7 @@
 package io.serviceregistry.client;
 
 /**
- * The effect of an override on one service.
+ * The effect of an override on one service. If the service has a live instance before the write, retained ones are not counted.
  *
  * @param namespace the namespace of the service
  * @param service the name of the service

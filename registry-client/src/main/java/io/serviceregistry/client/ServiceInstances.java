@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param matching the number of matching instances on all pages
  * @param spilledOver true if the preferred zone has too few healthy instances, so that the result covers all zones
  * @param nextPageToken the token that requests the next page, or empty on the last page
+ * @param otherNamespaces if the service does not exist, up to 10 namespaces in which the caller may discover a service of that name
  */
 public record ServiceInstances(
         AnswerHeader header,
@@ -27,13 +28,15 @@ public record ServiceInstances(
         int total,
         int matching,
         boolean spilledOver,
-        String nextPageToken) {
+        String nextPageToken,
+        List<String> otherNamespaces) {
 
     public ServiceInstances {
         Objects.requireNonNull(header, "header");
         Objects.requireNonNull(service, "service");
         instances = List.copyOf(instances);
         Objects.requireNonNull(nextPageToken, "nextPageToken");
+        otherNamespaces = List.copyOf(otherNamespaces);
     }
 
     /** Returns the reason why no instance matches the query, or empty if any does. */

@@ -1,5 +1,6 @@
 package io.serviceregistry.client;
 
+import io.serviceregistry.internal.ServiceName;
 import java.util.Objects;
 
 /**
@@ -84,11 +85,12 @@ public record ServiceQuery(
         }
     }
 
-    /** Returns a linearizable query for all healthy instances of a service in the default namespace. */
+    /** Returns a linearizable query for all healthy instances of {@code NAMESPACE/SERVICE}, or of a service in the client's namespace. */
     public static ServiceQuery of(String service) {
+        ServiceName name = ServiceName.parse(service);
         return new ServiceQuery(
-                InstanceKey.DEFAULT_NAMESPACE,
-                service,
+                name.namespace(),
+                name.service(),
                 InstanceFilter.HEALTHY,
                 "",
                 PreferredZone.NONE,

@@ -4,6 +4,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable snapshot of the instances in a {@link ServiceView}. */
@@ -59,7 +61,7 @@ public final class ServiceSnapshot {
         this.source = source;
         this.revision = revision;
         this.all = List.copyOf(all);
-        this.healthy = this.all.stream().filter(Instance::healthy).toList();
+        this.healthy = healthyOf(this.all);
         this.noneHealthy = noneHealthy;
         this.savedAt = savedAt;
     }
@@ -144,12 +146,32 @@ public final class ServiceSnapshot {
                 + all.size() + ", whyNoneHealthy=" + noneHealthy + ']';
     }
 
+    /** Applies the traffic rule again, because a snapshot can combine instances from several states of the registry. */
+    private static List<Instance> healthyOf(List<Instance> all) {
+        List<Instance> healthy =
+                all.stream().filter(ServiceSnapshot::isLiveOrRetained).toList();
+        if (healthy.stream().noneMatch(Instance::held)) {
+            return healthy;
+        }
+        Set<String> withLive = healthy.stream()
+                .filter(each -> !each.held())
+                .map(each -> each.key().service())
+                .collect(Collectors.toSet());
+        return healthy.stream()
+                .filter(each -> !each.held() || !withLive.contains(each.key().service()))
+                .toList();
+    }
+
+    private static boolean isLiveOrRetained(Instance instance) {
+        return instance.healthy() || instance.retained();
+    }
+
     /** Computes the reason for having no healthy instance in the same way as {@code DiscoveryOperations.whyEmpty} on the server. */
     private static @Nullable EmptyReason whyNoneHealthy(List<Instance> all, EmptyReason whyNone) {
         if (all.isEmpty()) {
             return whyNone;
         }
-        if (all.stream().anyMatch(Instance::healthy)) {
+        if (all.stream().anyMatch(ServiceSnapshot::isLiveOrRetained)) {
             return null;
         }
         List<EffectiveStatus> alive = all.stream()

@@ -7,7 +7,7 @@ import java.util.Map;
 /**
  * The instance counts of one service.
  *
- * @param service the name of the service
+ * @param service the name of the service, which is {@code NAMESPACE/SERVICE} in a list of all namespaces
  * @param counts the number of instances per status; statuses without instances are omitted
  * @param total the number of instances
  * @param healthy the number of instances with status UP or WARN

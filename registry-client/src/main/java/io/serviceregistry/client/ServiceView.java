@@ -3,6 +3,7 @@ package io.serviceregistry.client;
 import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.view.LiveServiceView;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -32,6 +33,11 @@ public final class ServiceView implements AutoCloseable {
     /** Returns the query of this view. */
     public ViewQuery query() {
         return kept.query();
+    }
+
+    /** Returns {@link InstanceWatch#otherNamespaces} for the service of this view. */
+    public List<String> otherNamespaces() {
+        return kept.watch().otherNamespaces(query().service());
     }
 
     /** Returns the current snapshot of the service. The same object is returned until the view changes. */

@@ -5,7 +5,7 @@ import java.util.Objects;
 /**
  * A query for one page of the services in a namespace.
  *
- * @param namespace the namespace to list
+ * @param namespace the namespace to list, {@code *} for all, or empty for that of the client
  * @param pageSize the maximum number of services to return, 1 to 1,000
  * @param pageToken the token from the previous page, or empty for the first page
  * @param read the consistency of the read

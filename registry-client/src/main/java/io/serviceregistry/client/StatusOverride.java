@@ -7,30 +7,20 @@ import java.util.Objects;
  * only lower the effective status, and never hides an expired lease.
  *
  * @param scope the instance, service or zone that is overridden. It is the instance if a share or another {@link InstanceSelection}
- *     drains it; see {@link RegistryClient#listDrains}
+ *     drains it
  * @param status the imposed status: DRAINING, OUT_OF_SERVICE or DOWN
  * @param reason a human-readable reason
  * @param owner the person or team responsible for the override
  * @param expiresAtMillis the registry time at which the override expires, or 0 if it never does
+ * @param setBy the authenticated caller that set the override, or empty if none was recorded
  */
 public record StatusOverride(
-        OverrideScope scope, EffectiveStatus status, String reason, String owner, long expiresAtMillis) {
-    private static final RecordAttachments<String> SET_BY = new RecordAttachments<>();
-
+        OverrideScope scope, EffectiveStatus status, String reason, String owner, long expiresAtMillis, String setBy) {
     public StatusOverride {
         Objects.requireNonNull(scope, "scope");
         Objects.requireNonNull(status, "status");
         Objects.requireNonNull(reason, "reason");
         Objects.requireNonNull(owner, "owner");
-    }
-
-    /** Returns the authenticated caller that set the override, or an empty string if none was recorded. {@code equals} ignores it. */
-    public String setBy() {
-        return SET_BY.getOrDefault(this, "");
-    }
-
-    /** Returns a copy with the given {@link #setBy}. */
-    public StatusOverride withSetBy(String name) {
-        return SET_BY.with(new StatusOverride(scope, status, reason, owner, expiresAtMillis), name, "");
+        Objects.requireNonNull(setBy, "setBy");
     }
 }

@@ -50,6 +50,7 @@ public record TrafficExplanation(
      * @param instanceIds the ids of the first 20 affected instances, sorted
      * @param affectedInstances the number of matching instances that have this cause
      * @param decidedInstances the number of them for which this cause takes precedence over all others
+     * @param setBy the authenticated caller that set the override, or empty if none was recorded
      */
     public record Cause(
             Kind kind,
@@ -61,35 +62,11 @@ public record TrafficExplanation(
             List<String> commands,
             List<String> instanceIds,
             int affectedInstances,
-            int decidedInstances) {
-        private static final RecordAttachments<String> SET_BY = new RecordAttachments<>();
-
+            int decidedInstances,
+            String setBy) {
         public Cause {
             commands = List.copyOf(commands);
             instanceIds = List.copyOf(instanceIds);
-        }
-
-        /** Returns the authenticated caller that set the override, or an empty string if none was recorded. {@code equals} ignores it. */
-        public String setBy() {
-            return SET_BY.getOrDefault(this, "");
-        }
-
-        /** Returns a copy with the given {@link #setBy}. */
-        public Cause withSetBy(String name) {
-            return SET_BY.with(
-                    new Cause(
-                            kind,
-                            summary,
-                            owner,
-                            reason,
-                            expiresAtMillis,
-                            remedy,
-                            commands,
-                            instanceIds,
-                            affectedInstances,
-                            decidedInstances),
-                    name,
-                    "");
         }
     }
 }

@@ -7,8 +7,7 @@ import java.util.List;
  *
  * @param <E> {@link DrainEffect} or {@link ShiftEffect}
  * @param effect the effect on the healthy instances
- * @param splits the first 100 affected services that have groups, starting with those in which a group would far exceed its target. Empty
- *     if the node is older than release 1.3.0
+ * @param splits the first 100 affected services that have groups, starting with those in which a group would far exceed its target
  * @param omittedSplits the number of further such services
  */
 public record TrafficPreview<E>(E effect, List<TrafficSplit> splits, int omittedSplits) {

@@ -34,8 +34,19 @@ public record WatchedInstances(long revision, SortedMap<InstanceKey, Instance> i
         return List.copyOf(instances.values());
     }
 
-    /** Returns the instance with the given key, or empty if it is not among the matching instances. */
+    /**
+     * Returns the instance with the given key, or empty if it is not among the matching instances. The key needs a namespace only if
+     * the instances are in several.
+     */
     public Optional<Instance> find(InstanceKey key) {
-        return Optional.ofNullable(instances.get(key));
+        if (!key.namespace().isEmpty() || instances.isEmpty()) {
+            return Optional.ofNullable(instances.get(key));
+        }
+        String namespace = instances.firstKey().namespace();
+        if (!namespace.equals(instances.lastKey().namespace())) {
+            throw new IllegalArgumentException(
+                    "key: " + key + " (expected: a key with a namespace, because the watch has several)");
+        }
+        return Optional.ofNullable(instances.get(new InstanceKey(namespace, key.service(), key.instanceId())));
     }
 }

@@ -9,17 +9,7 @@ package io.serviceregistry.client;
  * @param reason a human-readable reason, at most 255 bytes
  * @param owner the person or team responsible for the override, at most 128 bytes
  * @param expiresAtMillis the registry time at which the override expires, or 0 for no expiry
+ * @param setBy the authenticated caller that set the override, or empty if none was recorded
  */
-public record WeightOverride(WeightScope scope, int weight, String reason, String owner, long expiresAtMillis) {
-    private static final RecordAttachments<String> SET_BY = new RecordAttachments<>();
-
-    /** Returns the authenticated caller that set the override, or an empty string if none was recorded. {@code equals} ignores it. */
-    public String setBy() {
-        return SET_BY.getOrDefault(this, "");
-    }
-
-    /** Returns a copy with the given {@link #setBy}. */
-    public WeightOverride withSetBy(String name) {
-        return SET_BY.with(new WeightOverride(scope, weight, reason, owner, expiresAtMillis), name, "");
-    }
-}
+public record WeightOverride(
+        WeightScope scope, int weight, String reason, String owner, long expiresAtMillis, String setBy) {}

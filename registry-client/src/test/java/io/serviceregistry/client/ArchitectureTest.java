@@ -80,6 +80,8 @@ class ArchitectureTest {
     static final ArchRule onlyInternalAndGrpcPackagesUseGrpc = noClasses()
             .that()
             .resideOutsideOfPackages(INTERNAL + "..", "io.serviceregistry.client.grpc..")
+            .and()
+            .doNotBelongToAnyOf(RegistryClient.Builder.class) // accepts the interceptors of an application
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.grpc..", "io.netty..", "com.google..")

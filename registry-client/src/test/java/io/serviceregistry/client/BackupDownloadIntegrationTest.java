@@ -8,6 +8,8 @@ import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.client.internal.backup.BackupProgress;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.BackupRequest;
 import io.serviceregistry.proto.v1.BackupResponse;
@@ -58,7 +60,7 @@ class BackupDownloadIntegrationTest {
     void abandonsAStalledNode() throws IOException {
         Path file = Files.createFile(folder.resolve("backup"));
         try (RegistryClient client = client(Duration.ofMillis(300))) {
-            assertThatThrownBy(() -> client.backup(file, ReadOptions.local(), BackupProgress.NONE))
+            assertThatThrownBy(() -> AdminCalls.of(client).backup(file, ReadOptions.local(), BackupProgress.NONE))
                     .isInstanceOf(UnavailableException.class)
                     .hasMessageEndingWith("no answer within 300 ms");
         }
@@ -68,7 +70,7 @@ class BackupDownloadIntegrationTest {
     void cancelsTheStreamIfTheDownloadFailsLocally() throws IOException {
         Path file = Files.createFile(folder.resolve("backup"));
         try (RegistryClient client = client(Duration.ofMinutes(1))) {
-            assertThatThrownBy(() -> client.backup(file, ReadOptions.local(), (address, bytes) -> {
+            assertThatThrownBy(() -> AdminCalls.of(client).backup(file, ReadOptions.local(), (address, bytes) -> {
                         throw new UncheckedIOException(new IOException("disk is full"));
                     }))
                     .hasMessageContaining("disk is full");

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.serviceregistry.client.internal.admin.Token;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.client.testkit.TestResponses;
 import io.serviceregistry.client.testkit.TokenCaptureInterceptor;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the client against a scripted node that verifies tokens, over a real socket. */
 @Timeout(180)
@@ -125,14 +125,13 @@ class ClientAccessControlIntegrationTest {
                 .hasCauseInstanceOf(PermissionDeniedException.class);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void tokenFileChangeAppliesToTheNextCallUnlessEmpty(String charset, @TempDir Path folder) throws IOException {
+    @Test
+    void tokenFileChangeAppliesToTheNextCallUnlessEmpty(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("token"), "first");
         allowOnly("second", Denial.END_OF_STREAM);
         try (RegistryClient ofFile = builder().tokenFile(file).build()) {
             assertThatThrownBy(() -> ofFile.discover(PAYMENTS)).isInstanceOf(UnauthenticatedException.class);
-            Files.write(file, "\uFEFF second\r\n".getBytes(charset));
+            Files.writeString(file, "\uFEFF second\r\n");
             assertThat(ofFile.discover(PAYMENTS).instances()).isEmpty();
             Files.writeString(file, "");
             assertThat(ofFile.discover(PAYMENTS).instances()).isEmpty();
@@ -181,14 +180,8 @@ class ClientAccessControlIntegrationTest {
                 .isInstanceOf(UnauthenticatedException.class)
                 .hasMessageNotContaining(secret.text());
         assertThatThrownBy(() -> builder().tokenFile(Path.of(secret.text()))).hasMessageNotContaining(secret.text());
-        assertThat(secret + " " + GrantRequest.of(secret, List.of())).doesNotContain(secret.text());
+        assertThat(secret + " " + secret.grant(List.of())).doesNotContain(secret.text());
         assertThat(node.received(Object.class)).isEmpty();
-    }
-
-    @Test
-    void nodeWithoutAccessControlSupportIsRecognizedAsOpen() {
-        assertThat(client.status().accessMode()).isEqualTo(AccessMode.OPEN);
-        assertThatThrownBy(client::whoAmI).isInstanceOf(FeatureLevelTooLowException.class);
     }
 
     private void allowOnly(String valid, Denial denial) {

@@ -15,13 +15,13 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.pkitesting.X509Bundle;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.client.testkit.TestServerTls;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.TestCertificateAuthority;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
-import io.serviceregistry.proto.v1.StatusRequest;
-import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.proto.v1.WatchRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,7 +91,8 @@ class ClientTlsIntegrationTest {
     @Test
     void thereIsNoFallBackToPlaintext() {
         ScriptedNode plain = opened(new ScriptedNode("n1"));
-        assertThatThrownBy(() -> client(plain).status(plain.address()))
+        assertThatThrownBy(
+                        () -> AdminCalls.of(client(plain)).at(plain.address()).call(AdminServiceGrpc.getStatusMethod()))
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining("plaintext");
         assertThat(plain.received(Object.class)).isEmpty();
@@ -101,8 +102,9 @@ class ClientTlsIntegrationTest {
     void plaintextClientErrorSuggestsTls() throws Exception {
         ScriptedNode node = node(ca.node("c", "n1"));
         RegistryClient plain = opened(builder(node).build());
-        await().untilAsserted(() ->
-                assertThatThrownBy(() -> plain.status(node.address())).hasMessageContaining("requires TLS"));
+        await().untilAsserted(() -> assertThatThrownBy(
+                        () -> AdminCalls.of(plain).at(node.address()).call(AdminServiceGrpc.getStatusMethod()))
+                .hasMessageContaining("requires TLS"));
     }
 
     @Test
@@ -142,7 +144,8 @@ class ClientTlsIntegrationTest {
         RegistryClient client = opened(builder(node)
                 .tls(ClientTls.trusting(roots).withCertificate(own, own))
                 .build());
-        assertThatThrownBy(() -> client.status(node.address())).isInstanceOf(UnavailableException.class);
+        assertThatThrownBy(() -> AdminCalls.of(client).at(node.address()).call(AdminServiceGrpc.getStatusMethod()))
+                .isInstanceOf(UnavailableException.class);
 
         writeClientCertificate("own.pem", ca);
 
@@ -234,21 +237,6 @@ class ClientTlsIntegrationTest {
             call.close(Status.UNAVAILABLE, new Metadata());
             return new ServerCall.Listener<>() {};
         }
-    }
-
-    @Test
-    void statusReportsTlsForOlderAndNewerNodes() throws Exception {
-        ScriptedNode node = node(ca.node("c", "n1"));
-        RegistryClient client = client(node);
-        assertThat(client.status(node.address()).tls()).isEqualTo(TlsStatus.OFF);
-
-        StatusResponse.Builder later =
-                ((StatusResponse) node.defaultResponse(StatusRequest.getDefaultInstance())).toBuilder();
-        later.getTlsBuilder().setModeValue(99).setCertificateExpiresAtMillis(7).setPlaintextBeyondLoopback(true);
-        StatusResponse answer = later.build();
-        node.script(request -> request instanceof StatusRequest ? answer : node.defaultResponse(request));
-        assertThat(client.status(node.address()).tls())
-                .isEqualTo(new TlsStatus(TlsMode.UNRECOGNIZED, Instant.ofEpochMilli(7), true));
     }
 
     private Path writeClientCertificate(String name, TestCertificateAuthority issuer) throws Exception {

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.client.internal.channel.NodeAddress;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.client.testkit.TestResponses;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
 import io.serviceregistry.proto.v1.KeepAliveResponse;
 import io.serviceregistry.proto.v1.StatusRequest;
@@ -60,7 +62,7 @@ class OneAddressIntegrationTest {
 
     @Test
     void aCallLeavesANodeWithoutALeader() {
-        client.status();
+        AdminCalls.of(client).call(AdminServiceGrpc.getStatusMethod());
 
         loseTheLeader();
 
@@ -69,7 +71,7 @@ class OneAddressIntegrationTest {
 
     @Test
     void aCallLeavesAHungNode() {
-        client.status();
+        AdminCalls.of(client).call(AdminServiceGrpc.getStatusMethod());
 
         balancer.route(addressOf(second));
         first.hang();

@@ -6,11 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Context;
 import io.grpc.Status;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.client.testkit.RunsConcurrently;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.client.testkit.TestResponses;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.testkit.RealSocketErrors;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
@@ -135,7 +137,7 @@ class RegistryClientIntegrationTest {
             ScriptedNode one = node("n1");
             ScriptedNode other = node("n2");
             RegistryClient client = failoverClient(one.address(), other.address());
-            client.status();
+            AdminCalls.of(client).call(AdminServiceGrpc.getStatusMethod());
             one.script(request -> ScriptedNode.NO_RESPONSE);
             other.script(request -> TestResponses.notApplied(Status.Code.UNAVAILABLE, "NO_LEADER"));
             CompletableFuture<GrantedLease> response = client.async().register(spec);
@@ -183,7 +185,9 @@ class RegistryClientIntegrationTest {
                     });
             // A call to a specific node has a fixed number of attempts, so the deadline cannot cut off the last one and
             // hide its error.
-            assertThatThrownBy(() -> client(unusedAddress).status(unusedAddress))
+            assertThatThrownBy(() -> AdminCalls.of(client(unusedAddress))
+                            .at(unusedAddress)
+                            .call(AdminServiceGrpc.getStatusMethod()))
                     .isInstanceOf(UnavailableException.class)
                     .hasMessageEndingWith(
                             ": " + RealSocketErrors.refusedConnection().getMessage()
@@ -459,7 +463,8 @@ class RegistryClientIntegrationTest {
                     .allMatch(registration -> registration.state().isFinal());
             registrations.get(0).close();
             assertThatThrownBy(() -> client.keepRegistered(spec)).isInstanceOf(IllegalStateException.class);
-            assertThatThrownBy(client::status).isInstanceOf(IllegalStateException.class);
+            assertThatThrownBy(() -> AdminCalls.of(client).call(AdminServiceGrpc.getStatusMethod()))
+                    .isInstanceOf(IllegalStateException.class);
         }
 
         @Test

@@ -12,7 +12,9 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -27,11 +29,23 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.serviceregistry.internal.AccessSyntax;
 import io.serviceregistry.internal.SelectorSyntax;
 import io.serviceregistry.internal.WarmupSyntax;
+import io.serviceregistry.internal.sync.KubeImportMarks;
 import io.serviceregistry.internal.sync.Reconciler;
 import io.serviceregistry.node.api.operation.AdmissionControl;
+import io.serviceregistry.node.api.operation.DiscoveryOperations;
+import io.serviceregistry.node.api.operation.KeyValueOperations;
+import io.serviceregistry.node.api.operation.LockOperations;
+import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.operation.WatchOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
+import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -50,10 +64,11 @@ class ArchitectureTest {
 
     private static final String NODE = "io.serviceregistry.node.";
 
-    /** Each top-level package, and all others that it may use. Every package may use {@code time}, and {@code boot} may use all. */
+    /** Each top-level package, and all others that it may use. Every package may use {@code time} and {@code error}, and {@code boot} may use all. */
     private static final String ALLOWED_DEPENDENCIES = """
         core:
         time:
+        error:
         fault:
         jvm:
         codec:       core
@@ -61,7 +76,7 @@ class ArchitectureTest {
         config:      core storage
         identity:    config
         net:         config fault
-        metrics:     net
+        metrics:     api config consumer
         consumer:    core
         auth:        core config consumer fault net
         backup:      core codec config
@@ -74,15 +89,15 @@ class ArchitectureTest {
         mirror:      core feed
         engine:      core feed replication lease consistency watch traffic
         raft:        core codec config fault identity net replication storage
-        api:         core feed auth config consistency consumer mirror net engine replication watch traffic
+        api:         core feed auth config consistency consumer mapper mirror net engine replication watch traffic
         health:      core feed api config consistency net engine replication
         membership:  core api config identity replication
-        mapper:      core api config consumer net replication
+        mapper:      consumer
         peer:        core api codec config consumer fault health identity mapper membership net replication
-        replica:     core api codec config consumer fault identity mapper membership net peer replication
+        replica:     core api codec config consumer fault identity membership net peer replication
         datadir:     core codec config fault identity membership raft replication storage
         protocol:    core feed api auth codec config consumer mapper metrics mirror net replication watch traffic
-        federation:  core api config mapper mirror net protocol.grpc storage
+        federation:  core api config mapper mirror net storage
         migration:   core feed api config net.listener protocol replication
         """;
 
@@ -107,7 +122,7 @@ class ArchitectureTest {
 
     @ArchTest
     static void packagesUseOnlyTheirAllowedDependencies(JavaClasses node) {
-        String listed = checkDependencies(node, ALLOWED_DEPENDENCIES.replace("\n", " time\n"));
+        String listed = checkDependencies(node, ALLOWED_DEPENDENCIES.replace("\n", " time error\n"));
         classes().should().resideInAnyPackage(packages(listed + " boot")).check(node);
     }
 
@@ -176,7 +191,7 @@ class ArchitectureTest {
                             "org.jspecify.annotations..",
                             "org.pcollections..")
                     .or(equivalentTo(AccessSyntax.class))
-                    .or(belongToAnyOf(SelectorSyntax.class, WarmupSyntax.class)))
+                    .or(belongToAnyOf(SelectorSyntax.class, WarmupSyntax.class, KubeImportMarks.class)))
             .because("every node must compute the same state from the same log, on any machine");
 
     @ArchTest
@@ -252,12 +267,47 @@ class ArchitectureTest {
     static final ArchRule armeriaStaysInHttp = onlyIn("boot net.http protocol", "com.linecorp.armeria..");
 
     @ArchTest
-    static final ArchRule protobufStaysInCodecAndTransports = onlyIn(
-                    "codec mapper peer replica federation net.listener protocol",
+    static final ArchRule protobufStaysOutOfTheStateAndTheEngine = onlyIn(
+                    "codec mapper api.cluster api.message api.operation boot peer replica federation net.listener protocol",
                     "com.google.protobuf..",
                     "com.google.rpc..",
                     "io.serviceregistry.proto..")
-            .because("messages are converted to records where they enter the node");
+            .because(
+                    "only the node's status and the operations that only gRPC calls use the public messages as they are");
+
+    @ArchTest
+    static final ArchRule sharedOperationsUseNoMessages = noClasses()
+            .that(belongToAnyOf(
+                    RegistrationOperations.class,
+                    DiscoveryOperations.class,
+                    WatchOperations.class,
+                    LockOperations.class,
+                    KeyValueOperations.class))
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("com.google.protobuf..", "io.serviceregistry.proto..", NODE + "api.message..")
+            .because("several protocols call them, and none should have to build the messages of another");
+
+    @ArchTest
+    static final ArchRule onlyGrpcCallsOperationsThatTakeARequest = methods()
+            .that()
+            .arePublic()
+            .and()
+            .areDeclaredInClassesThat(are(resideInAnyPackage(packages("api.operation"))))
+            .should(new ArchCondition<JavaMethod>("be used only by gRPC if they take a message") {
+                @Override
+                public void check(JavaMethod method, ConditionEvents events) {
+                    if (method.getRawParameterTypes().stream()
+                            .anyMatch(type -> type.getPackageName().startsWith("io.serviceregistry.proto"))) {
+                        method.getAccessesToSelf()
+                                .forEach(access -> events.add(new SimpleConditionEvent(
+                                        access,
+                                        access.getOriginOwner().getPackageName().startsWith(NODE + "protocol.grpc"),
+                                        access.getDescription())));
+                    }
+                }
+            })
+            .because("an operation that a second protocol needs takes the node's own types");
 
     @ArchTest
     static final ArchRule onlyCodecAndPeerUseTheLogSchema = onlyIn("codec peer", "io.serviceregistry.proto.log..")
@@ -278,8 +328,13 @@ class ArchitectureTest {
             .because("a counter is a plain number, which costs nothing until it is scraped");
 
     @ArchTest
-    static final ArchRule onlyTheScrapeEndpointUsesMetrics =
-            onlyIn("metrics boot protocol.prometheus", NODE + "metrics..");
+    static final ArchRule onlyTheScrapeEndpointUsesMetrics = noClasses()
+            .that()
+            .resideOutsideOfPackages(packages("metrics boot protocol.prometheus"))
+            .should()
+            .dependOnClassesThat(
+                    resideInAnyPackage(NODE + "metrics..").and(not(belongToAnyOf(CallMetricsRecorder.class))))
+            .because("the protocols only report their calls");
 
     @ArchTest
     static final ArchRule codecUsesOnlyTheLogSchema = noClasses()
@@ -348,6 +403,24 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule classNamesAreSpecific =
             noClasses().should().haveNameMatching(".*(Manager|Utils?|Helper|Impl)");
+
+    /** The compiler inlines constants, so this reads the sources. Only logs and snapshots still have the levels that no node serves. */
+    @ArchTest
+    static void onlyApplyAndTheCodecsKnowTheOldFeatureLevels(JavaClasses node) throws Exception {
+        List<String> old = new ArrayList<>();
+        for (Field level : FeatureLevel.class.getFields()) {
+            if (level.getInt(null) <= FeatureLevel.OLDEST_SERVED
+                    && !level.getName().matches("FIRST|OLDEST_SERVED|NEWEST")) {
+                old.add("FeatureLevel." + level.getName());
+            }
+        }
+        for (JavaClass type : node.that(not(resideInAnyPackage(packages("core codec"))))) {
+            if (type.isTopLevelClass()) {
+                Path source = Path.of("src/main/java", type.getName().replace('.', '/') + ".java");
+                assertThat(old).as("old levels in %s", source).noneMatch(Files.readString(source)::contains);
+            }
+        }
+    }
 
     /** Checks each line of a table of dependencies, and returns the names in its first column. */
     private static String checkDependencies(JavaClasses node, String table) {

@@ -3,7 +3,6 @@ package io.serviceregistry.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -41,9 +40,9 @@ class GuaranteeTableTest {
     /** Returns the names of all test classes, and whether a required lane runs each. */
     private static Map<String, Boolean> findTests() throws IOException {
         Map<String, Boolean> required = new HashMap<>();
-        try (DirectoryStream<Path> modules =
-                Files.newDirectoryStream(CHECKOUT, module -> Files.isDirectory(module.resolve("src/test/java")))) {
-            for (Path module : modules) {
+        try (Stream<Path> modules =
+                Files.find(CHECKOUT, 2, (module, attributes) -> Files.isDirectory(module.resolve("src/test/java")))) {
+            for (Path module : modules.toList()) {
                 try (Stream<Path> files = Files.walk(module.resolve("src/test/java"))) {
                     for (Path file : files.filter(Files::isRegularFile).toList()) {
                         required.merge(

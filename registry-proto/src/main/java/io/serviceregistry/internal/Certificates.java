@@ -22,12 +22,8 @@ public final class Certificates {
 
     private static final Set<String> ALGORITHMS = Set.of("RSA", "EdDSA", "Ed25519", "Ed448");
 
-    /**
-     * Matches the characters to strip from Base64 text: whitespace, no-break spaces in UTF-8 or Latin-1, and escaped line breaks left by
-     * JSON or an environment variable.
-     */
-    private static final Pattern NOT_BASE64 =
-            Pattern.compile("\\s|\\xC2?\\xA0|\\xE2[\\x80\\x81][\\x80-\\xBF]|\\\\[rn]");
+    /** Matches whitespace, invisible characters, and the escaped line breaks that JSON or an environment variable leaves. */
+    private static final Pattern NOT_BASE64 = Pattern.compile("[\\s\\p{Z}\\p{Cf}]|\\\\[rn]");
 
     private Certificates() {}
 

@@ -25,5 +25,13 @@ public final class GrantSyntax {
 
     public static final Pattern NAMES = Pattern.compile("[A-Za-z0-9._-]{1,255}|[A-Za-z0-9._-]{0,254}\\*");
 
+    /** Describes {@link #hasValidScope} in error messages. */
+    public static final String SCOPE_SYNTAX = "admin on */* or NAMESPACE/*, and backup only on */*";
+
     private GrantSyntax() {}
+
+    /** Returns false if a rule limits ADMIN to some services, or BACKUP to anything. */
+    public static boolean hasValidScope(boolean hasAdmin, boolean hasBackup, String namespace, String service) {
+        return (service.equals("*") || !(hasAdmin || hasBackup)) && (namespace.equals("*") || !hasBackup);
+    }
 }

@@ -1,8 +1,11 @@
 package io.serviceregistry.internal;
 
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -13,6 +16,9 @@ public final class LastKnownHostResolver {
 
     /** Maximum number of cached hosts. Enough for a large service with one host name per instance. */
     private static final int MAX_HOSTS = 10_000;
+
+    /** The address to which Debian and Ubuntu resolve a host's own name. */
+    private static final String OWN_HOST_NAME_ADDRESS = "127.0.1.1";
 
     /** A blocking host name lookup, such as {@link InetAddress#getAllByName}. */
     public interface HostLookup {
@@ -49,6 +55,34 @@ public final class LastKnownHostResolver {
     /** Returns the last known addresses of a host, or an empty array if none are cached. */
     public synchronized InetAddress[] last(String host) {
         return lastKnown.getOrDefault(host, new InetAddress[0]);
+    }
+
+    /** Returns true if a configured host is another spelling of a node's own, such as {@code localhost} on that node's host. Blocks. */
+    public boolean isSameHost(String configured, String advertised) {
+        if (configured.equals(advertised)) {
+            return true;
+        }
+        try {
+            List<InetAddress> own = List.of(addresses(advertised));
+            return List.of(addresses(configured)).stream()
+                    .anyMatch(host -> own.contains(host) || own.stream().anyMatch(each -> isLocalAlias(host, each)));
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    private static boolean isLocalAlias(InetAddress configured, InetAddress advertised) {
+        return advertised.getHostAddress().equals(OWN_HOST_NAME_ADDRESS)
+                ? configured.isLoopbackAddress() || isOnNetworkInterface(configured)
+                : configured.isLoopbackAddress() && isOnNetworkInterface(advertised);
+    }
+
+    private static boolean isOnNetworkInterface(InetAddress address) {
+        try {
+            return !address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException e) {
+            return false;
+        }
     }
 
     private synchronized void remember(String host, InetAddress[] addresses) {

@@ -23,6 +23,7 @@ final class SocketErrorProbe {
 
     static final SocketErrorProbe ADDRESS_IN_USE = new SocketErrorProbe(SocketErrorProbe::bindTwice);
     static final SocketErrorProbe REFUSED = new SocketErrorProbe(SocketErrorProbe::connectWithoutListener);
+    static final SocketErrorProbe NO_NETWORK = new SocketErrorProbe(SocketErrorProbe::connectToBroadcast);
     static final SocketErrorProbe RESET = new SocketErrorProbe(SocketErrorProbe::useAfterReset);
 
     /** Bounds the wait if a firewall drops loopback packets, or if the system retries a refused connection, as Windows does. */
@@ -84,6 +85,15 @@ final class SocketErrorProbe {
             owner.connect(server.getLocalSocketAddress(), TIMEOUT_MILLIS);
             return List.of(wordingOf(
                     ConnectException.class, () -> client.connect(owner.getLocalSocketAddress(), TIMEOUT_MILLIS)));
+        }
+    }
+
+    /** Linux fails a TCP connection to a broadcast address, here that of the loopback network, with {@code ENETUNREACH}. */
+    private static List<String> connectToBroadcast() throws IOException {
+        InetAddress broadcast = InetAddress.getByAddress(new byte[] {127, -1, -1, -1});
+        try (Socket client = new Socket(Proxy.NO_PROXY)) {
+            return List.of(wordingOf(
+                    SocketException.class, () -> client.connect(new InetSocketAddress(broadcast, 1), TIMEOUT_MILLIS)));
         }
     }
 

@@ -3,6 +3,7 @@ package io.serviceregistry.internal;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.SocketException;
 import java.util.Objects;
 import java.util.Optional;
@@ -68,6 +69,24 @@ public final class SystemErrors {
                 .filter(cause -> !cause.getClass().getName().endsWith("TimeoutException"))
                 .anyMatch(cause -> matches(
                         cause, Set.of(ECONNREFUSED), SocketErrorProbe.REFUSED, ConnectException.class::isInstance));
+    }
+
+    /**
+     * Returns true if this host itself rejected a non-blocking connection of the JDK with {@code EHOSTUNREACH} or {@code EPERM}, as an eBPF
+     * load balancer without backends does. Returns false if the host has no route, and for an error from the network, which arrives only
+     * after the system call {@code connect} has returned.
+     */
+    public static boolean isConnectionRejectedLocally(@Nullable Throwable failure) {
+        return LINUX
+                && ioCauses(failure)
+                        .filter(cause -> Stream.of(cause.getStackTrace())
+                                .limit(1)
+                                .anyMatch(frame -> frame.getMethodName().equals("connect0")))
+                        .anyMatch(cause -> cause instanceof NoRouteToHostException
+                                || (cause.getClass() == SocketException.class
+                                        && !SocketErrorProbe.NO_NETWORK
+                                                .matches(cause)
+                                                .orElse(true)));
     }
 
     /** Returns true if a read or a write failed because the peer had reset the connection. */

@@ -1,9 +1,9 @@
 package io.serviceregistry.bench.cluster;
 
 import io.serviceregistry.bench.load.ClientCredentials;
-import io.serviceregistry.client.NewMember;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.AddMemberRequest;
 import io.serviceregistry.proto.v1.Rule;
 import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.proto.v1.Verb;
@@ -182,9 +182,14 @@ public final class RegistryCluster extends NodeProcesses {
     }
 
     /** Returns the request that adds a configured node as a cluster member. */
-    public NewMember asMember(String id) {
+    public AddMemberRequest asMember(String id) {
         MemberAddresses member = member(id);
-        return new NewMember(id, member.grpc(), member.peer(), member.raft(), "");
+        return AddMemberRequest.newBuilder()
+                .setNodeId(id)
+                .setGrpcAddress(member.grpc())
+                .setPeerAddress(member.peer())
+                .setRaftAddress(member.raft())
+                .build();
     }
 
     /** Returns the gRPC, peer and Raft addresses of a node. */

@@ -8,10 +8,10 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.MetadataUtils;
 import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.internal.file.InvalidTextException;
+import io.serviceregistry.internal.file.TextFileReader;
 import io.serviceregistry.testkit.Unchecked;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -28,12 +28,14 @@ public record ClientCredentials(Optional<Path> roots, String token) {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Reads a token from a file. Accepts the byte order marks and UTF-16 that Windows editors and shells write. */
+    /** Reads a token from a file. */
     public static String readToken(Path file) throws IOException {
-        // Tokens are ASCII, so removing the byte order mark and the zero bytes decodes UTF-16.
-        String token = Files.readString(file, StandardCharsets.ISO_8859_1)
-                .replaceAll("^(\\xEF\\xBB\\xBF|\\xFF\\xFE|\\xFE\\xFF)|\\x00", "")
-                .strip();
+        String token;
+        try {
+            token = TextFileReader.read(file).strip();
+        } catch (InvalidTextException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
+        }
         // Rejects a quoted token, JSON, or a variable assignment.
         if (!token.matches("(?![\"'{]|\\w*TOKEN=[^=])[!-~]+")) {
             throw new IOException(file + " (expected: one token, and nothing else)");

@@ -33,7 +33,10 @@ public final class InstanceNameGenerator {
     }
 
     public Name next() {
-        long number = next.getAndIncrement();
+        return nameOf(next.getAndIncrement());
+    }
+
+    Name nameOf(long number) {
         long index = number % distinct;
         return new Name(service(index / PER_SERVICE), "i-" + index % PER_SERVICE, number);
     }

@@ -16,11 +16,6 @@ import picocli.CommandLine;
 @EnabledOnOs(OS.LINUX) // CPU usage is read from /proc.
 class BenchmarkCommandsClusterTest {
     @Test
-    void profileRunsWithoutAWarmUp() {
-        assertThat(run("profile --warm-up 0 --seconds 0.5 --callers 2")).contains("== n1, ", "== n3, ");
-    }
-
-    @Test
     void sizeUpdatesOnlyTheServicesThatItRegistered() {
         assertThat(run("size --instances 25 --heap 256m --rate 20")).containsPattern("changes that failed: 0.00");
     }
@@ -37,17 +32,11 @@ class BenchmarkCommandsClusterTest {
     }
 
     @Test
-    void growthReportsEachApiAndTheLostDnsQueries() {
+    void featuresGetsTheRightResponseInEveryRowOfTheProtocols() {
         assertThat(
                         run(
-                                "growth --small 2 --large 5 --rounds 1 --seconds 0.01 --dns-rate 50 --dns-changes 5 --dns-seconds 1"))
-                .contains("REST 304", "Consul blocking query", "Eureka application", "xDS", "lost queries");
-    }
-
-    @Test
-    void scalingReportsEachOperationAtBothSizes() {
-        assertThat(run("scaling --small 20 --large 40 --rounds 1 --seconds 0.01 --heap 256m --max-factor 1e9"))
-                .contains("drain hosts", "catalog/nodes", "/prometheus/sd", "Eureka VIP", "rollout", "Services page");
+                                "features --large 600 --rounds 1 --millis 0 --only Java:,REST:,HTTP:,API:,DNS:,xDS:,Eureka:,Prometheus:,UI:"))
+                .contains("Java: register", "xDS: first", "Eureka: VIP", "UI: overview", "Fastest growth");
     }
 
     @Test

@@ -4,19 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientCredentialsTest {
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void readsATokenFileWithAByteOrderMark(String encoding, @TempDir Path directory) throws IOException {
-        Path file = Files.writeString(directory.resolve("token"), "\uFEFF reg_a_secret\r\n", Charset.forName(encoding));
+    @Test
+    void readsATokenFileWithAByteOrderMark(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("token"), "\uFEFF reg_a_secret\r\n");
         assertThat(ClientCredentials.readToken(file)).isEqualTo("reg_a_secret");
     }
 

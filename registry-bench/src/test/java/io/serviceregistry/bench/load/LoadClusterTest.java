@@ -3,6 +3,7 @@ package io.serviceregistry.bench.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
+import io.serviceregistry.bench.benchmark.load.LoadCommand;
 import io.serviceregistry.bench.cluster.TemporaryTestCluster;
 import io.serviceregistry.bench.load.LoadTarget.ReadMode;
 import io.serviceregistry.node.testkit.LongForm;
@@ -11,6 +12,8 @@ import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
@@ -18,6 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 /** Checks that the operations counted by the load generator match the state of a real cluster. */
 @LongForm
@@ -66,6 +70,23 @@ class LoadClusterTest {
             // On an overloaded machine a call may fail, and its outcome is then unknown.
             assertThat(instances() - before).isBetween(acknowledged, names.count());
         }
+    }
+
+    @Test
+    void theLoadCommandLeavesNoInstance() {
+        long before = instances();
+        StringWriter report = new StringWriter();
+        String options =
+                "--workload mixed --services 3 --callers 4 --rate 100 --seconds 1 --warm-up 0 --json --address ";
+
+        int exitCode = new CommandLine(new LoadCommand())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setOut(new PrintWriter(report))
+                .execute((options + addresses.get(0)).split(" "));
+
+        assertThat(exitCode).isZero();
+        assertThat(report.toString()).containsIgnoringWhitespaces("\"errors\":{}");
+        assertThat(instances()).isEqualTo(before);
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Registers and health-checks instances on behalf of other processes. Definition files, Docker and the agent's API change the desired
@@ -133,6 +134,25 @@ public final class Agent {
         return ChangeResult.ACCEPTED;
     }
 
+    /**
+     * Deregisters the instance of a container that has crashed, without draining it. If the registry is unreachable, the lease expires,
+     * which also counts as a loss.
+     */
+    public synchronized void onContainerCrash(long incarnation, String reason) {
+        if (handedOver) {
+            return;
+        }
+        definedBy(InstanceDefinitionSource.DOCKER).values().removeIf(each -> each.incarnation() == incarnation);
+        managed.entrySet().stream()
+                .filter(each -> each.getValue().incarnation() == incarnation)
+                .map(Map.Entry::getKey)
+                .findAny()
+                .ifPresent(key -> {
+                    close(Objects.requireNonNull(managed.remove(key)), reason);
+                    reconcile(key);
+                });
+    }
+
     /** Starts or stops draining an instance, regardless of its source. */
     public synchronized ChangeResult drain(InstanceKey key, boolean drained) {
         if (handedOver) {
@@ -201,7 +221,7 @@ public final class Agent {
         List<SavedAgentInstance> saved = new ArrayList<>();
         managed.forEach((key, instance) -> {
             if (instance.isRemoving()) {
-                close(instance);
+                close(instance, null);
             } else {
                 saved.add(instance.save(isDefinedElsewhere(key) ? null : apiEntries.get(key), clock.monotonicNanos()));
             }
@@ -235,7 +255,7 @@ public final class Agent {
         for (Iterator<AgentManagedInstance> all = managed.values().iterator(); all.hasNext(); ) {
             AgentManagedInstance instance = all.next();
             if (instance.hasDrained(drain, nowNanos) && (stopping || !instance.awaitsRegistry())) {
-                close(instance);
+                close(instance, null);
                 all.remove();
             } else {
                 instance.tick(nowNanos);
@@ -244,8 +264,8 @@ public final class Agent {
         return !stopping || !managed.isEmpty();
     }
 
-    private void close(AgentManagedInstance instance) {
-        CompletableFuture<Void> closed = instance.close();
+    private void close(AgentManagedInstance instance, @Nullable String crash) {
+        CompletableFuture<Void> closed = instance.close(crash);
         deregistrations.add(closed);
         var unused = closed.whenComplete((done, failure) -> deregistrations.remove(closed));
     }

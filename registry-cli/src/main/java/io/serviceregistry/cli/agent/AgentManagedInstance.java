@@ -24,6 +24,9 @@ final class AgentManagedInstance {
     private final Consumer<String> log;
     private InstanceDefinition definition;
     private InstanceSpec desired;
+    /** The results from which {@link #desired} was computed, or null after a new definition. */
+    private @Nullable List<Check> desiredResults;
+
     private @Nullable InstanceRegistrar registrar;
     private String registration = "registering";
     private List<Check> logged = List.of();
@@ -43,7 +46,7 @@ final class AgentManagedInstance {
     /** Applies a definition and starts its checks, from the previous agent's saved state if there is one. Cancels a pending removal. */
     void define(InstanceDefinition next, @Nullable SavedAgentInstance saved, long nowNanos) {
         definition = next;
-        desired = next.spec();
+        desiredResults = null;
         removing = false;
         drained |= saved != null && saved.drained();
         checks.define(
@@ -83,7 +86,8 @@ final class AgentManagedInstance {
     }
 
     ManagedInstanceStatus describe(long nowNanos) {
-        return new ManagedInstanceStatus(desired(nowNanos), definition.location(), registration);
+        List<Check> results = checks.results(nowNanos);
+        return new ManagedInstanceStatus(desired(results).withChecks(results), definition.location(), registration);
     }
 
     /** Sends any changes of the instance to the registry and logs them. */
@@ -91,8 +95,9 @@ final class AgentManagedInstance {
         if (removing ? registrar == null : (!drained && checks.awaitsFirstResult(nowNanos))) {
             return;
         }
-        InstanceSpec spec = desired(nowNanos);
-        logChanges(spec.checks());
+        List<Check> results = checks.results(nowNanos);
+        InstanceSpec spec = desired(results);
+        logChanges(results);
         if (registrar == null) {
             registrar = new InstanceRegistrar(client, spec, nowNanos);
         }
@@ -114,21 +119,34 @@ final class AgentManagedInstance {
         return registrar != null && registrar.awaitsRegistry();
     }
 
-    CompletableFuture<Void> close() {
+    long incarnation() {
+        return definition.incarnation();
+    }
+
+    /** Deregisters the instance, as crashed if there is a reason. */
+    CompletableFuture<Void> close(@Nullable String crash) {
         checks.stop();
         if (registrar == null) {
             return CompletableFuture.completedFuture(null);
+        }
+        if (crash != null) {
+            logEvent("crashed: " + crash + "; deregistering");
+            return registrar.closeAsCrashed(crash).thenAccept(recorded -> {
+                if (!recorded) {
+                    logEvent("the registry has not recorded the crash");
+                }
+            });
         }
         logEvent("deregistering");
         return registrar.close();
     }
 
     /** Returns the desired spec with the latest check results. Reuses the same object while nothing changes, so most ticks are cheap. */
-    private InstanceSpec desired(long nowNanos) {
-        List<Check> results = checks.results(nowNanos);
+    private InstanceSpec desired(List<Check> results) {
         ReportedStatus status = drained || removing ? ReportedStatus.DRAINING : ReportedStatus.UP;
-        if (desired.status() != status || !desired.checks().equals(results)) {
-            desired = desired.withStatus(status).withChecks(results);
+        if (desired.status() != status || !results.equals(desiredResults)) {
+            desired = definition.specWith(results).withStatus(status);
+            desiredResults = results;
         }
         return desired;
     }

@@ -1,15 +1,11 @@
 package io.serviceregistry.cli.agent;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.CheckStatus;
 import io.serviceregistry.client.InstanceKey;
-import io.serviceregistry.internal.file.FileMode;
-import io.serviceregistry.internal.file.StagedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,23 +13,22 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Persists the agent's state across a restart. Only the owner can read the file, because API entries may contain secret headers. */
+/** Persists the agent's state across a restart. */
 public final class AgentStateFile {
     /** Maximum age of a saved state. Older check results and registrations may no longer describe the services. */
     static final Duration MAX_AGE = Duration.ofMinutes(2);
 
-    private static final int FORMAT = 1;
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String DAMAGED = "not a state file of an agent";
 
-    private final Path file;
+    private final JsonStateFile file;
 
     public AgentStateFile(Path file) {
-        this.file = file.toAbsolutePath();
+        this.file = new JsonStateFile(file.toAbsolutePath(), "agent_state");
     }
 
     /** Writes the agent's state, replacing the file atomically. */
     public void save(List<SavedAgentInstance> instances, Instant now) throws IOException {
-        ObjectNode json = JSON.createObjectNode().put("agent_state", FORMAT).put("saved_at_millis", now.toEpochMilli());
+        ObjectNode json = file.newContent().put("saved_at_millis", now.toEpochMilli());
         ArrayNode list = json.putArray("instances");
         for (SavedAgentInstance instance : instances) {
             ObjectNode entry = list.addObject()
@@ -50,7 +45,7 @@ public final class AgentStateFile {
                             .put("status", check.status().name())
                             .put("output", check.output()));
         }
-        StagedFile.replaceWithoutFsync(file, JSON.writeValueAsBytes(json), FileMode.OWNER_ONLY);
+        file.write(json);
     }
 
     /**
@@ -59,24 +54,20 @@ public final class AgentStateFile {
      * @throws IOException if the file cannot be read or is not a state file, in which case it is not deleted
      */
     public List<SavedAgentInstance> consume(Instant now) throws IOException {
-        if (!Files.exists(file)) {
+        if (!Files.exists(file.path())) {
             return List.of();
         }
-        JsonNode json;
+        JsonNode json = file.read().orElseThrow(() -> new IOException(DAMAGED));
         List<SavedAgentInstance> instances;
         try {
-            json = JSON.readTree(Files.readAllBytes(file));
             instances = json.path("instances")
                     .valueStream()
                     .map(AgentStateFile::instance)
                     .toList();
-        } catch (JsonProcessingException | IllegalArgumentException e) {
-            throw new IOException("not a state file of an agent", e); // the parser's message quotes the file
+        } catch (IllegalArgumentException e) {
+            throw new IOException(DAMAGED, e); // the cause quotes the file
         }
-        if (json.path("agent_state").asInt() != FORMAT) {
-            throw new IOException("not a state file of this agent");
-        }
-        Files.delete(file);
+        Files.delete(file.path());
         Duration age = Duration.between(
                 Instant.ofEpochMilli(json.path("saved_at_millis").asLong()), now);
         return age.abs().compareTo(MAX_AGE) <= 0 ? instances : List.of();

@@ -2,6 +2,7 @@ package io.serviceregistry.cli.agent;
 
 import io.serviceregistry.cli.outcome.CliErrorReport;
 import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.FeatureLevelTooLowException;
 import io.serviceregistry.client.InstanceExistsException;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.Registration;
@@ -41,24 +42,30 @@ final class InstanceRegistrar {
 
     InstanceRegistrar(RegistryClient client, InstanceSpec spec, long nowNanos) {
         this.client = client;
-        this.current = new RegistrationAttempt(client.keepRegistered(spec, OPTIONS), nowNanos);
+        this.current = new RegistrationAttempt(client, spec, OPTIONS, nowNanos);
     }
 
     /** Takes the next step, if one is due, to make the registered instance match the given spec. */
     void reconcile(InstanceSpec desired, long nowNanos) {
+        if (current.registration.state() instanceof RegistrationState.Fenced) {
+            var unused = current.close(); // it would return with outdated check results
+        }
         RegistrationAttempt latest = successor == null ? current : successor;
         RegistrationState state = latest.registration.state();
         boolean overdue = nowNanos - latest.startNanos >= RETRY_NANOS;
         updateStatusText(latest.registration, state, overdue);
         if (successor == null) {
             if (state.isFinal() && overdue) {
-                current = new RegistrationAttempt(client.keepRegistered(desired, OPTIONS.onlyIfAbsent()), nowNanos);
+                current = new RegistrationAttempt(client, desired, OPTIONS.onlyIfAbsent(), nowNanos);
             } else if (state instanceof RegistrationState.Registered && !current.canUpdateTo(desired)) {
-                successor = new RegistrationAttempt(client.keepRegistered(desired, OPTIONS), nowNanos);
+                successor = new RegistrationAttempt(client, desired, OPTIONS, nowNanos);
             }
-        } else if (state instanceof RegistrationState.Rejected) {
+        } else if (state instanceof RegistrationState.Rejected rejected) {
             if (!latest.canUpdateTo(desired) || current.registration.state().isFinal()) {
                 successor = null; // a retry is pointless until the spec changes
+            } else if (overdue && rejected.cause() instanceof FeatureLevelTooLowException) {
+                successor =
+                        new RegistrationAttempt(client, desired, OPTIONS, nowNanos); // an upgrade ends this rejection
             }
         } else if (!(state instanceof RegistrationState.Registering)) {
             var unused = current.close();
@@ -90,6 +97,14 @@ final class InstanceRegistrar {
         return successor == null ? current.close() : CompletableFuture.allOf(current.close(), successor.close());
     }
 
+    /** Like {@link #close}, but reports a crash. The result is true if the registry has recorded it. */
+    CompletableFuture<Boolean> closeAsCrashed(String reason) {
+        CompletableFuture<Boolean> recorded = current.registration.closeAsCrashedAsync(reason);
+        return successor == null
+                ? recorded
+                : recorded.thenCombine(successor.registration.closeAsCrashedAsync(reason), Boolean::logicalOr);
+    }
+
     /** Returns the ids of the leases that the registry has granted. */
     List<Long> leaseIds() {
         return Stream.concat(Stream.of(current), Stream.ofNullable(successor))
@@ -109,7 +124,7 @@ final class InstanceRegistrar {
         } else if (state instanceof RegistrationState.Rejected rejected
                 && !(rejected.cause() instanceof InstanceExistsException)) {
             statusText = "rejected: " + rejected.cause().getMessage();
-        } else if (state.isFinal()) {
+        } else if (state.isFinal() || state instanceof RegistrationState.Fenced) {
             statusText = "another client has registered this id; waiting until it is free";
         } else if (refusal.isPresent()) {
             statusText = CliErrorReport.of(refusal.get()).message() + "; retrying";

@@ -4,7 +4,12 @@ import io.serviceregistry.cli.agent.check.InstanceHealthChecks;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.Registration;
+import io.serviceregistry.client.RegistrationOptions;
+import io.serviceregistry.client.RegistrationState;
+import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ReportedStatus;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -18,34 +23,53 @@ final class RegistrationAttempt {
 
     final Registration registration;
     final long startNanos;
+    private final OverwrittenHealthDetector overwrites;
     private InstanceSpec lastSent;
     /** The update in flight. Only one is sent at a time, because the client retains each until it completes and an outage may be long. */
     private CompletableFuture<?> update = CompletableFuture.completedFuture(null);
 
     private long lastSentNanos;
 
-    RegistrationAttempt(Registration registration, long nowNanos) {
-        this.registration = registration;
+    RegistrationAttempt(RegistryClient client, InstanceSpec spec, RegistrationOptions options, long nowNanos) {
+        this.registration = client.keepRegistered(spec, options);
+        this.overwrites = new OverwrittenHealthDetector(client, spec, nowNanos);
         this.startNanos = nowNanos;
         this.lastSent = registration.spec();
         this.lastSentNanos = nowNanos;
     }
 
-    /** Updates the checks, status, metadata and weight of the instance. The client sends only the fields that changed. */
+    /** Sends the checks, status, metadata and weight of the instance, as far as they have changed here or were overwritten there. */
     void sendUpdate(InstanceSpec desired, long nowNanos) {
-        if (desired.equals(lastSent) || !update.isDone() || registration.state().isFinal()) {
+        if (!update.isDone() || registration.state().isFinal()) {
             return;
         }
-        if (nowNanos - lastSentNanos >= OUTPUT_INTERVAL_NANOS
-                || !withoutOutputs(desired).equals(withoutOutputs(lastSent))) {
-            update = CompletableFuture.allOf(
-                    registration.updateChecks(desired.checks()),
-                    registration.updateStatus(desired.status()),
-                    registration.updateMetadata(desired.metadata()),
-                    registration.updateWeight(desired.weight()));
-            lastSent = desired;
-            lastSentNanos = nowNanos;
+        if (registration.state() instanceof RegistrationState.Registered) {
+            overwrites.poll(lastSent, nowNanos);
         }
+        boolean repeatChecks = overwrites.takeChecks();
+        boolean repeatStatus = overwrites.takeStatus();
+        boolean due = !desired.equals(lastSent)
+                && (nowNanos - lastSentNanos >= OUTPUT_INTERVAL_NANOS
+                        || !withoutOutputs(desired).equals(withoutOutputs(lastSent)));
+        if (!due && !repeatChecks && !repeatStatus) {
+            return;
+        }
+        List<CompletableFuture<Void>> calls = new ArrayList<>();
+        if (repeatChecks || !desired.checks().equals(lastSent.checks())) {
+            calls.add(registration.updateChecks(desired.checks()));
+        }
+        if (repeatStatus || desired.status() != lastSent.status()) {
+            calls.add(registration.updateStatus(desired.status()));
+        }
+        if (!desired.metadata().equals(lastSent.metadata())) {
+            calls.add(registration.updateMetadata(desired.metadata()));
+        }
+        if (desired.weight() != lastSent.weight()) {
+            calls.add(registration.updateWeight(desired.weight()));
+        }
+        update = CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
+        lastSent = desired;
+        lastSentNanos = nowNanos;
     }
 
     /** Returns true if the update that sets the status DRAINING has completed. */

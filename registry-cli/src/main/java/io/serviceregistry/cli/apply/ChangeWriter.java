@@ -4,24 +4,34 @@ import io.serviceregistry.cli.apply.PlannedChange.Action;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.time.CliClock;
+import io.serviceregistry.cli.time.PollingDeadline;
+import io.serviceregistry.client.AsyncRegistryClient;
 import io.serviceregistry.client.ErrorReason;
-import io.serviceregistry.client.Grant;
-import io.serviceregistry.client.GrantRequest;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
-import io.serviceregistry.client.ProtocolInstance;
+import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegisterCondition;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.RevisionMismatchException;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.client.kv.KeyValueTransaction;
 import io.serviceregistry.client.kv.StoredKey;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.Grant;
+import io.serviceregistry.proto.v1.QuotaServiceGrpc;
+import io.serviceregistry.proto.v1.RevokeGrantRequest;
+import io.serviceregistry.proto.v1.SetGrantRequest;
+import io.serviceregistry.proto.v1.SetQuotaRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Writes of keys are conditional on their revision, and writes of instances on their lease. The API has no condition for quotas, grants and
  * overrides, so each of them is read again immediately before its write.
+ *
+ * <p>Instances that do not depend on each other are written concurrently, in windows. No write starts before all writes of the previous
+ * window have succeeded.
  */
 public final class ChangeWriter {
 
@@ -47,13 +60,20 @@ public final class ChangeWriter {
             ErrorReason.TOKEN_EXISTS,
             ErrorReason.GRANT_NOT_FOUND);
 
+    /** A resource differs from the one on which the plan is based. */
+    private static final class ConcurrentChange extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
     private final RegistryClient client;
+    private final InstanceImporter importer;
     private final LiveResourceReader live;
     private final CliClock clock;
     private int written;
 
     public ChangeWriter(RegistryClient client, LiveResourceReader live, CliClock clock) {
         this.client = client;
+        this.importer = new InstanceImporter(client);
         this.live = live;
         this.clock = clock;
     }
@@ -65,17 +85,68 @@ public final class ChangeWriter {
         written = 0;
         while (written < changes.size()) {
             List<PlannedChange> rest = changes.subList(written, changes.size());
-            try {
-                List<PlannedChange> results = BulkWrites.throttled(clock, () -> writeFirst(rest));
-                written += results.size();
-                results.forEach(done);
-            } catch (RegistryException e) {
-                if (CONFLICTS.contains(e.reason())) {
-                    throw conflict(
-                            rest.get(Integer.parseInt(e.details().metadata().getOrDefault("condition", "0"))));
-                }
-                throw new RegistryException(stoppedAt(rest.get(0)) + e.getMessage(), e.details(), e);
+            List<PlannedChange> window = rest.stream()
+                    .limit(BulkWrites.MAX_IN_FLIGHT)
+                    .takeWhile(change -> isIndependent(change) && isDeletion(change) == isDeletion(rest.get(0)))
+                    .toList();
+            Map<PlannedChange, RuntimeException> failures = new LinkedHashMap<>();
+            Consumer<PlannedChange> succeeded = done.andThen(result -> written++);
+            if (window.isEmpty()) {
+                writeAlone(rest, succeeded, failures);
+            } else {
+                writeWindow(window, succeeded, failures);
             }
+            failures.forEach((change, failure) -> done.accept(change.as(Action.FAIL, reason(failure))));
+            failures.entrySet().stream().findFirst().ifPresent(first -> {
+                throw stoppedAt(first.getKey(), first.getValue(), changes.size());
+            });
+        }
+    }
+
+    /** Returns true if the order of an instance's write does not matter. The oldest registration gets an exclusive tag. */
+    private static boolean isIndependent(PlannedChange change) {
+        return change.resource() instanceof InstanceResource instance
+                && (isDeletion(change) || instance.spec().exclusiveTags().isEmpty());
+    }
+
+    private static boolean isDeletion(PlannedChange change) {
+        return change.action() == Action.DELETE;
+    }
+
+    /** Waits for every write of a window, and repeats those that a rate limit has rejected unless another write has failed. */
+    private void writeWindow(
+            List<PlannedChange> window,
+            Consumer<PlannedChange> succeeded,
+            Map<PlannedChange, RuntimeException> failures) {
+        PollingDeadline retries = BulkWrites.retries(clock);
+        List<PlannedChange> pending = window;
+        do {
+            failures.clear();
+            List<CompletableFuture<PlannedChange>> results = pending.stream()
+                    .map(change -> writeInstance(change, (InstanceResource) change.resource()))
+                    .toList();
+            for (int i = 0; i < results.size(); i++) {
+                try {
+                    succeeded.accept(BulkWrites.await(results.get(i)));
+                } catch (RegistryException | ConcurrentChange e) {
+                    failures.put(pending.get(i), e);
+                }
+            }
+            pending = List.copyOf(failures.keySet());
+        } while (!pending.isEmpty() && failures.values().stream().allMatch(BulkWrites::isThrottled) && retries.pause());
+    }
+
+    private void writeAlone(
+            List<PlannedChange> rest,
+            Consumer<PlannedChange> succeeded,
+            Map<PlannedChange, RuntimeException> failures) {
+        try {
+            BulkWrites.throttled(clock, () -> writeFirst(rest)).forEach(succeeded);
+        } catch (ConcurrentChange e) {
+            failures.put(rest.get(0), e);
+        } catch (RegistryException e) {
+            // A transaction names the condition that has failed.
+            failures.put(rest.get(Integer.parseInt(e.details().metadata().getOrDefault("condition", "0"))), e);
         }
     }
 
@@ -85,7 +156,7 @@ public final class ChangeWriter {
                 .filter(change -> change.action().isWrite())
                 .sorted(Comparator.<PlannedChange, Boolean>comparing(
                                 change -> live.permissions().dependsOn(change.current()))
-                        .thenComparing(change -> change.action() == Action.DELETE)
+                        .thenComparing(ChangeWriter::isDeletion)
                         .thenComparing(change -> change.id().kind() != ResourceKind.QUOTA)
                         // A Consul node precedes the services that take their address and health from it.
                         .thenComparing(change ->
@@ -122,7 +193,7 @@ public final class ChangeWriter {
                 List.of(
                         first.resource() instanceof ProtocolInstanceResource imported
                                 ? importInstance(first, imported)
-                                : writeInstance(first, (InstanceResource) first.resource()));
+                                : BulkWrites.await(writeInstance(first, (InstanceResource) first.resource())));
             case GRANT -> List.of(writeGrant(first, (GrantResource) first.resource()));
         };
     }
@@ -157,30 +228,34 @@ public final class ChangeWriter {
         return changes.subList(0, count);
     }
 
-    private PlannedChange writeInstance(PlannedChange change, InstanceResource desired) {
-        if (!(change.current() instanceof InstanceResource planned)) {
-            client.register(desired.spec(), RegisterCondition.ifAbsent());
-            return change;
-        }
-        for (int attempt = 1; ; attempt++) {
-            Instance latest = client.getInstance(desired.spec().key()).instance();
-            if (!InstanceResource.of(latest).isSameRegistration(planned)) {
-                throw conflict(change);
-            }
-            try {
-                return changeInstance(change, desired, latest);
-            } catch (RevisionMismatchException e) {
-                if (attempt == MAX_UPDATE_ATTEMPTS) {
-                    throw e;
-                }
-            }
-        }
+    private CompletableFuture<PlannedChange> writeInstance(PlannedChange change, InstanceResource desired) {
+        return change.current() instanceof InstanceResource planned
+                ? rereadAndChange(change, desired, planned, MAX_UPDATE_ATTEMPTS)
+                : client.async()
+                        .register(desired.spec(), RegisterCondition.ifAbsent())
+                        .thenApply(lease -> change);
     }
 
-    private PlannedChange changeInstance(PlannedChange change, InstanceResource desired, Instance latest) {
-        if (change.action() == Action.DELETE) {
-            client.deregister(latest.key(), latest.leaseId());
-            return change;
+    private CompletableFuture<PlannedChange> rereadAndChange(
+            PlannedChange change, InstanceResource desired, InstanceResource planned, int attempts) {
+        return client.async()
+                .getInstance(desired.spec().key(), ReadOptions.linearizable())
+                .thenCompose(latest -> {
+                    if (!InstanceResource.of(latest.instance()).isSameRegistration(planned)) {
+                        throw new ConcurrentChange();
+                    }
+                    return changeInstance(change, desired, latest.instance());
+                })
+                .exceptionallyCompose(failure -> attempts > 1 && failure.getCause() instanceof RevisionMismatchException
+                        ? rereadAndChange(change, desired, planned, attempts - 1)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<PlannedChange> changeInstance(
+            PlannedChange change, InstanceResource desired, Instance latest) {
+        AsyncRegistryClient async = client.async();
+        if (isDeletion(change)) {
+            return async.deregister(latest.key(), latest.leaseId()).thenApply(header -> change);
         }
         InstanceResource stored = InstanceResource.of(latest);
         InstanceSpec spec = desired.specReplacing(stored);
@@ -188,42 +263,45 @@ public final class ChangeWriter {
                 .ifRevision(latest.modifiedRevision())
                 .withChecks(spec.checks());
         if (change.action() == Action.VERIFY) {
-            return client.update(update).modifiedRevision() == latest.modifiedRevision()
-                    ? new PlannedChange(Action.UNCHANGED, desired, stored, "")
-                    : new PlannedChange(Action.UPDATE, desired, stored, "header values");
+            return async.update(update)
+                    .thenApply(updated -> updated.modifiedRevision() == latest.modifiedRevision()
+                            ? new PlannedChange(Action.UNCHANGED, desired, stored, "")
+                            : new PlannedChange(Action.UPDATE, desired, stored, "header values"));
         }
-        if (desired.canUpdate(stored)) {
-            client.update(update.withMetadata(spec.metadata()).withWeight(spec.weight()));
-        } else {
-            client.register(spec, RegisterCondition.previousLease(latest.leaseId()));
-        }
-        return change;
+        CompletableFuture<?> response = desired.canUpdate(stored)
+                ? async.update(update.withMetadata(spec.metadata()).withWeight(spec.weight()))
+                : async.register(spec, RegisterCondition.previousLease(latest.leaseId()));
+        return response.thenApply(unused -> change);
     }
 
     private PlannedChange importInstance(PlannedChange change, ProtocolInstanceResource desired) {
         if (!(change.current() instanceof ProtocolInstanceResource planned)) {
-            client.importInstance(desired.instance());
+            importer.write(desired);
             return change;
         }
-        ProtocolInstanceResource latest = client.previewImport(desired.instance())
-                .map(ProtocolInstanceResource::new)
+        ProtocolInstanceResource latest = importer.preview(desired)
                 .filter(stored ->
-                        stored.instance().leaseId() == planned.instance().leaseId()
-                                && stored.fields().equals(planned.fields()))
-                .orElseThrow(() -> conflict(change));
-        ProtocolInstance replacement = desired.replacing(latest);
+                        stored.leaseId() == planned.leaseId() && stored.fields().equals(planned.fields()))
+                .orElseThrow(ConcurrentChange::new);
+        ProtocolInstanceResource replacement = desired.replacing(latest);
         if (change.action() == Action.VERIFY) {
             // An update of the checks keeps the data of the protocol.
             InstanceResource common = new InstanceResource(replacement.spec(), 0);
-            return writeInstance(new PlannedChange(Action.VERIFY, common, latest.common(), ""), common);
+            return BulkWrites.await(
+                    writeInstance(new PlannedChange(Action.VERIFY, common, latest.common(), ""), common));
         }
-        client.importInstance(replacement);
+        importer.write(replacement);
         return change;
     }
 
     private PlannedChange writeQuota(PlannedChange change, QuotaResource desired) {
         requireUnchanged(change, live.findQuota(desired.namespace()).orElse(null));
-        client.setQuota(desired.namespace(), desired.maxInstances(), desired.maxBytes());
+        var request = SetQuotaRequest.newBuilder()
+                .setNamespace(desired.namespace())
+                .setMaxInstances(desired.maxInstances())
+                .setMaxSizeBytes(desired.maxBytes())
+                .build();
+        AdminCalls.of(client).call(QuotaServiceGrpc.getSetQuotaMethod(), request);
         return change;
     }
 
@@ -243,16 +321,16 @@ public final class ChangeWriter {
         requireUnchanged(change, live.findGrant(change.id()).orElse(null));
         Grant grant = desired.grant();
         if (change.action() == Action.DELETE) {
-            client.revokeGrant(grant.who());
+            AdminCalls.of(client)
+                    .call(
+                            AccessServiceGrpc.getRevokeGrantMethod(),
+                            RevokeGrantRequest.newBuilder()
+                                    .setWho(grant.getWho())
+                                    .build());
         } else if (desired.fromBackup() && change.current() instanceof GrantResource stored) {
             return restoreGrant(change, desired, stored);
         } else {
-            client.setGrant(new GrantRequest(
-                    grant.who(),
-                    grant.rules(),
-                    grant.note(),
-                    null,
-                    change.current() == null ? desired.tokenHash() : ""));
+            setGrant(grant, change.current() == null ? desired.tokenHash() : "");
         }
         return change;
     }
@@ -262,7 +340,7 @@ public final class ChangeWriter {
         boolean verify = change.action() == Action.VERIFY;
         Grant grant = verify ? stored.grant() : desired.grant();
         try {
-            client.setGrant(new GrantRequest(grant.who(), grant.rules(), grant.note(), null, desired.tokenHash()));
+            setGrant(grant, desired.tokenHash());
             return verify ? new PlannedChange(Action.UNCHANGED, desired, stored, "") : change;
         } catch (RegistryException e) {
             if (e.reason() != ErrorReason.TOKEN_EXISTS) {
@@ -272,20 +350,34 @@ public final class ChangeWriter {
         }
     }
 
-    private void requireUnchanged(PlannedChange change, @Nullable ManagedResource latest) {
+    private void setGrant(Grant grant, String tokenHash) {
+        var request = SetGrantRequest.newBuilder()
+                .setWho(grant.getWho())
+                .addAllRules(grant.getRulesList())
+                .setNote(grant.getNote())
+                .setTokenHash(tokenHash);
+        AdminCalls.of(client).call(AccessServiceGrpc.getSetGrantMethod(), request.build());
+    }
+
+    private static void requireUnchanged(PlannedChange change, @Nullable ManagedResource latest) {
         if (!Objects.equals(change.current(), latest)) {
-            throw conflict(change);
+            throw new ConcurrentChange();
         }
     }
 
-    private CliException conflict(PlannedChange change) {
-        return new CliException(
-                CliExitCode.FAILED,
-                "CONCURRENT_CHANGE",
-                stoppedAt(change) + "another writer has just changed it; run the command again");
+    private static boolean isConflict(RuntimeException failure) {
+        return !(failure instanceof RegistryException rejected) || CONFLICTS.contains(rejected.reason());
     }
 
-    private String stoppedAt(PlannedChange change) {
-        return "stopped at " + change.id() + ", after " + written + (written == 1 ? " write: " : " writes: ");
+    private static String reason(RuntimeException failure) {
+        return isConflict(failure) ? "another writer has just changed it" : String.valueOf(failure.getMessage());
+    }
+
+    private RuntimeException stoppedAt(PlannedChange change, RuntimeException failure, int total) {
+        String message = "stopped at " + change.id() + ", after " + written + " of " + total
+                + (total == 1 ? " write: " : " writes: ") + reason(failure);
+        return failure instanceof RegistryException rejected && !isConflict(rejected)
+                ? new RegistryException(message, rejected.details(), rejected)
+                : new CliException(CliExitCode.FAILED, "CONCURRENT_CHANGE", message + "; run the command again");
     }
 }

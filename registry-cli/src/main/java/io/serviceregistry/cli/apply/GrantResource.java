@@ -1,7 +1,8 @@
 package io.serviceregistry.cli.apply;
 
-import io.serviceregistry.client.Grant;
-import io.serviceregistry.client.Rule;
+import io.serviceregistry.client.internal.admin.Rules;
+import io.serviceregistry.proto.v1.Grant;
+import io.serviceregistry.proto.v1.Rule;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record GrantResource(Grant grant, String tokenHash, boolean fromBackup) implements ManagedResource {
 
-    static final Rule ADMIN = Rule.parse("admin");
+    static final Rule ADMIN = Rules.parse("admin");
 
     private static final Pattern MARK = Pattern.compile(" ?\\[apply-set ([\\w.-]+):([0-9a-f]{8})([0-9a-f]*)]\\z");
     private static final int HASH_DIGITS = 8;
@@ -29,24 +30,30 @@ public record GrantResource(Grant grant, String tokenHash, boolean fromBackup) i
     public GrantResource markedBy(ApplySet set) {
         String mark = "[apply-set " + set.name() + ':' + checksum() + hashPrefix() + ']';
         return new GrantResource(
-                new Grant(grant.who(), grant.rules(), ownNote().isEmpty() ? mark : ownNote() + ' ' + mark, 0),
+                grant.toBuilder()
+                        .setNote(ownNote().isEmpty() ? mark : ownNote() + ' ' + mark)
+                        .clearExpiresAtMillis()
+                        .build(),
                 tokenHash);
     }
 
     /** Returns the note without the ownership mark. */
     public String ownNote() {
-        return MARK.matcher(grant.note()).replaceFirst("");
+        return MARK.matcher(grant.getNote()).replaceFirst("");
     }
 
     @Override
     public ResourceId id() {
-        return new ResourceId(ResourceKind.GRANT, "", grant.who());
+        return new ResourceId(ResourceKind.GRANT, "", grant.getWho());
     }
 
     @Override
     public Map<String, Object> fields() {
-        String rules =
-                grant.rules().stream().map(Rule::toString).distinct().sorted().collect(Collectors.joining(" "));
+        String rules = grant.getRulesList().stream()
+                .map(Rules::format)
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(" "));
         return Map.of("allow", rules.isEmpty() ? "none" : rules, "note", ownNote());
     }
 
@@ -72,14 +79,14 @@ public record GrantResource(Grant grant, String tokenHash, boolean fromBackup) i
 
     @Override
     public Optional<String> findExclusion() {
-        return grant.expiresAtMillis() == 0 ? Optional.empty() : Optional.of("it has an expiry time");
+        return grant.getExpiresAtMillis() == 0 ? Optional.empty() : Optional.of("it has an expiry time");
     }
 
     @Override
     public Optional<String> findObstacle(@Nullable ManagedResource current) {
-        if (current == null && tokenHash.isEmpty() && grant.who().startsWith("token:")) {
+        if (current == null && tokenHash.isEmpty() && grant.getWho().startsWith("token:")) {
             return Optional.of("the token does not exist: add the token-hash that 'token new --for-apply' prints,"
-                    + " or restore it with 'backup import FILE --grants " + grant.who() + "'");
+                    + " or restore it with 'backup import FILE --grants " + grant.getWho() + "'");
         }
         if (current instanceof GrantResource stored
                 && !fromBackup
@@ -94,12 +101,12 @@ public record GrantResource(Grant grant, String tokenHash, boolean fromBackup) i
 
     /** Returns true for a token whose entry had no hash, so that the entry cannot create it again. */
     boolean isTokenAppliedWithoutHash() {
-        return grant.who().startsWith("token:")
+        return grant.getWho().startsWith("token:")
                 && findMark().filter(mark -> mark.group(3).isEmpty()).isPresent();
     }
 
     private Optional<Matcher> findMark() {
-        return Optional.of(MARK.matcher(grant.note()))
+        return Optional.of(MARK.matcher(grant.getNote()))
                 .filter(mark -> mark.find() && mark.group(2).equals(checksum()));
     }
 

@@ -8,9 +8,10 @@ import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.Probe;
-import io.serviceregistry.client.Rule;
-import io.serviceregistry.client.Verb;
+import io.serviceregistry.client.internal.admin.Rules;
 import io.serviceregistry.internal.AccessSyntax;
+import io.serviceregistry.proto.v1.Rule;
+import io.serviceregistry.proto.v1.Verb;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,7 @@ public record InstanceResource(InstanceSpec spec, long leaseId) implements Manag
         Map<String, Object> fields = new HashMap<>();
         fields.put("endpoints", String.join(" ", endpoints()));
         fields.put("tags", String.join(" ", new TreeSet<>(spec.tags())));
+        fields.put("exclusive-tags", String.join(" ", new TreeSet<>(spec.exclusiveTags())));
         fields.put("zone", spec.zone());
         fields.put("weight", spec.weight());
         ownMetadata().forEach((name, value) -> fields.put("metadata " + name, '"' + value + '"'));
@@ -71,8 +73,8 @@ public record InstanceResource(InstanceSpec spec, long leaseId) implements Manag
 
     @Override
     public Rule requiredPermissions() {
-        return new Rule(
-                Set.of(Verb.DISCOVER, Verb.REGISTER),
+        return Rules.of(
+                Set.of(Verb.VERB_DISCOVER, Verb.VERB_REGISTER),
                 spec.key().namespace(),
                 spec.key().service());
     }
@@ -141,6 +143,7 @@ public record InstanceResource(InstanceSpec spec, long leaseId) implements Manag
         return mark().equals(stored.mark())
                 && spec.endpoints().equals(stored.spec.endpoints())
                 && spec.tags().equals(stored.spec.tags())
+                && spec.exclusiveTags().equals(stored.spec.exclusiveTags())
                 && spec.zone().equals(stored.spec.zone())
                 && spec.checks().stream()
                         .allMatch(check ->
@@ -153,12 +156,10 @@ public record InstanceResource(InstanceSpec spec, long leaseId) implements Manag
     }
 
     /** Returns the probed checks that lose their result if this instance replaces a stored one. Cannot compare header values. */
-    List<Check> restartedChecks(InstanceResource stored, boolean timingRestarts) {
+    List<Check> restartedChecks(InstanceResource stored) {
         return spec.checks().stream()
                 .filter(check -> check.probe() != null)
-                .filter(check -> findSame(check, stored)
-                        .filter(same -> !timingRestarts || stored.spec.checks().contains(same))
-                        .isEmpty())
+                .filter(check -> findSame(check, stored).isEmpty())
                 .toList();
     }
 
@@ -184,7 +185,7 @@ public record InstanceResource(InstanceSpec spec, long leaseId) implements Manag
                 check.name(), check.status(), check.output(), retimed, check.removeAfter(), check.sinceMillis());
     }
 
-    static boolean isRedacted(Check check) {
+    private static boolean isRedacted(Check check) {
         return check.probe() != null && check.probe().headers().containsValue(AccessSyntax.REDACTED);
     }
 

@@ -2,9 +2,10 @@ package io.serviceregistry.cli.apply;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.serviceregistry.client.Rule;
-import io.serviceregistry.client.Verb;
+import io.serviceregistry.client.internal.admin.Rules;
 import io.serviceregistry.client.kv.StoredKey;
+import io.serviceregistry.proto.v1.Rule;
+import io.serviceregistry.proto.v1.Verb;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
@@ -67,7 +68,7 @@ public record KeyResource(String namespace, StoredKey entry) implements ManagedR
 
     @Override
     public Rule requiredPermissions() {
-        return new Rule(Set.of(Verb.KV_READ, Verb.KV_WRITE), namespace, entry.key());
+        return Rules.of(Set.of(Verb.VERB_KV_READ, Verb.VERB_KV_WRITE), namespace, entry.key());
     }
 
     @Override

@@ -1,23 +1,40 @@
 package io.serviceregistry.cli.apply;
 
+import io.serviceregistry.cli.output.ListedOverrides;
 import io.serviceregistry.client.AccessRefusedException;
-import io.serviceregistry.client.DrainPage;
 import io.serviceregistry.client.ErrorReason;
-import io.serviceregistry.client.GrantPage;
+import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.InstanceSelection;
-import io.serviceregistry.client.NamespacePage;
-import io.serviceregistry.client.NamespacesQuery;
+import io.serviceregistry.client.InstanceWatch;
 import io.serviceregistry.client.OverridesQuery;
-import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.ServiceInstances;
+import io.serviceregistry.client.ServicePage;
 import io.serviceregistry.client.ServiceQuery;
+import io.serviceregistry.client.ServiceSummary;
 import io.serviceregistry.client.ServicesQuery;
 import io.serviceregistry.client.TrafficShiftPage;
-import io.serviceregistry.client.UsagePage;
-import io.serviceregistry.client.Verb;
+import io.serviceregistry.client.WatchQuery;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.client.internal.admin.Rules;
 import io.serviceregistry.client.kv.KeyStoreDescription;
+import io.serviceregistry.internal.AccessSyntax;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.ListGrantsRequest;
+import io.serviceregistry.proto.v1.ListGrantsResponse;
+import io.serviceregistry.proto.v1.ListNamespacesRequest;
+import io.serviceregistry.proto.v1.ListNamespacesResponse;
+import io.serviceregistry.proto.v1.ListOverridesRequest;
+import io.serviceregistry.proto.v1.ListOverridesResponse;
+import io.serviceregistry.proto.v1.ListUsageRequest;
+import io.serviceregistry.proto.v1.ListUsageResponse;
+import io.serviceregistry.proto.v1.QuotaServiceGrpc;
+import io.serviceregistry.proto.v1.Verb;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -28,6 +45,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,7 +54,9 @@ import java.util.stream.Stream;
 public final class LiveResourceReader {
 
     private static final int PAGE_SIZE = 1_000;
-    private static final int QUOTA_LEVEL = 12;
+
+    /** The time to transfer all instances of the largest namespace. */
+    private static final Duration MAX_SNAPSHOT_DURATION = Duration.ofMinutes(2);
 
     private final RegistryClient client;
     private final OwnPermissions permissions;
@@ -44,12 +64,9 @@ public final class LiveResourceReader {
     /** The token of the page that follows each principal, so that reading one grant again does not list all of them. */
     private final NavigableMap<String, String> grantPages = new TreeMap<>();
 
-    /** The feature level of the cluster, or 0 until it is needed. */
-    private int featureLevel;
-
     public LiveResourceReader(RegistryClient client) {
         this.client = client;
-        this.permissions = new OwnPermissions(client.whoAmI());
+        this.permissions = new OwnPermissions(AdminCalls.of(client).call(AccessServiceGrpc.getWhoAmIMethod()));
     }
 
     public OwnPermissions permissions() {
@@ -60,20 +77,22 @@ public final class LiveResourceReader {
     public List<ManagedResource> current(Collection<ManagedResource> desired) {
         desired.forEach(resource -> permissions.require(resource, false));
         Set<ResourceId> ids = desired.stream().map(ManagedResource::id).collect(Collectors.toSet());
-        Map<ResourceId, String> listings = new TreeMap<>();
-        for (ResourceId id : ids) {
-            String service = id.kind() == ResourceKind.INSTANCE ? id.name().split("/", 2)[0] : "";
-            listings.merge(
-                    new ResourceId(id.kind(), id.namespace(), service), id.name(), LiveResourceReader::commonFolder);
-        }
+        Map<ResourceId, List<String>> listings = new TreeMap<>();
+        ids.forEach(id -> listings.computeIfAbsent(
+                        new ResourceId(id.kind(), id.namespace(), ""), unused -> new ArrayList<>())
+                .add(id.name()));
         List<ManagedResource> found = new ArrayList<>();
-        listings.forEach((listing, prefix) -> {
+        listings.forEach((listing, names) -> {
+            String namespace = listing.namespace();
             List<ManagedResource> listed = switch (listing.kind()) {
                 case QUOTA -> quotas();
-                case KEY -> keys(listing.namespace(), prefix);
-                case OVERRIDE -> overrides(listing.namespace());
-                case WEIGHT -> weights(listing.namespace());
-                case INSTANCE -> instances(listing.namespace(), listing.name());
+                case KEY -> keys(namespace, names.stream().reduce(names.get(0), LiveResourceReader::commonFolder));
+                case OVERRIDE -> overrides(namespace);
+                case WEIGHT -> weights(namespace);
+                case INSTANCE ->
+                    instances(
+                            namespace,
+                            names.stream().map(name -> name.split("/", 2)[0]).distinct());
                 case GRANT -> grants();
             };
             listed.stream().filter(resource -> ids.contains(resource.id())).forEach(found::add);
@@ -81,24 +100,14 @@ public final class LiveResourceReader {
         return found;
     }
 
-    /** Returns true if the cluster discards the result of a check whose timing changes. */
-    public boolean restartsRetimedChecks() {
-        return featureLevel() < CheckRestartGuard.RETIMING_LEVEL;
-    }
-
-    private int featureLevel() {
-        if (featureLevel == 0) {
-            featureLevel = client.status().featureLevel();
-        }
-        return featureLevel;
-    }
-
-    /** Describes the key-value store. Returns empty if it is disabled, the caller may read no key, or the node is too old. */
+    /** Describes the key-value store. Returns empty if it is disabled, or if the caller may read no key. */
     public Optional<KeyStoreDescription> findKeyStore() {
         try {
-            return permissions.allowsAnywhere(Verb.KV_READ) ? Optional.of(client.describeKeyStore()) : Optional.empty();
+            return permissions.allowsAnywhere(Verb.VERB_KV_READ)
+                    ? Optional.of(client.describeKeyStore())
+                    : Optional.empty();
         } catch (RegistryException e) {
-            if (e.reason() != ErrorReason.KV_DISABLED && e.reason() != ErrorReason.FEATURE_LEVEL_TOO_LOW) {
+            if (e.reason() != ErrorReason.KV_DISABLED) {
                 throw e;
             }
             return Optional.empty();
@@ -122,7 +131,7 @@ public final class LiveResourceReader {
     /** Returns the keys of a namespace that the caller may read, or none if the store is disabled. */
     public List<ManagedResource> readableKeys(String namespace) {
         try {
-            return permissions.allowsAny(Verb.KV_READ, namespace) ? keys(namespace, "") : List.of();
+            return permissions.allowsAny(Verb.VERB_KV_READ, namespace) ? keys(namespace, "") : List.of();
         } catch (RegistryException e) {
             if (e.reason() != ErrorReason.KV_DISABLED) {
                 throw e;
@@ -131,13 +140,45 @@ public final class LiveResourceReader {
         }
     }
 
+    /** Returns the instances of a namespace that the caller may discover. One snapshot is cheaper than many lookups. */
     public List<ManagedResource> readableInstances(String namespace) {
-        if (!permissions.allowsAny(Verb.DISCOVER, namespace)) {
+        if (!permissions.allowsAny(Verb.VERB_DISCOVER, namespace)) {
             return List.of();
         }
-        return client.allServices(ServicesQuery.of(namespace).withPageSize(PAGE_SIZE))
-                .flatMap(service -> instances(namespace, service.service()).stream())
-                .toList();
+        ServicePage first = client.listServices(ServicesQuery.of(namespace).withPageSize(BulkWrites.MAX_IN_FLIGHT));
+        if (first.nextPageToken().isEmpty()) {
+            return instances(namespace, first.services().stream().map(ServiceSummary::service));
+        }
+        try (InstanceWatch watch =
+                client.watch(WatchQuery.of().inNamespace(namespace).withFilter(InstanceFilter.ALL))) {
+            return watch.awaitSynced(MAX_SNAPSHOT_DURATION).all().stream()
+                    .<ManagedResource>map(InstanceResource::of)
+                    .toList();
+        }
+    }
+
+    /** Returns the instances that the caller may discover in the services that match a name, which may end in {@code *}. */
+    public List<ManagedResource> readableInstances(String namespace, String pattern) {
+        if (pattern.equals("*")) {
+            return readableInstances(namespace);
+        }
+        if (pattern.endsWith("*") && permissions.allowsAny(Verb.VERB_DISCOVER, namespace)) {
+            return instances(
+                    namespace,
+                    client.allServices(ServicesQuery.of(namespace).withPageSize(PAGE_SIZE))
+                            .map(ServiceSummary::service)
+                            .filter(service -> AccessSyntax.matches(pattern, service)));
+        }
+        try {
+            return permissions.allows(Rules.of(Set.of(Verb.VERB_DISCOVER), namespace, pattern))
+                    ? instances(namespace, Stream.of(pattern))
+                    : List.of();
+        } catch (RegistryException e) {
+            if (e.reason() != ErrorReason.INVALID_FIELD) {
+                throw e;
+            }
+            return List.of(); // no service can have this name
+        }
     }
 
     public List<ManagedResource> keys(String namespace, String prefix) {
@@ -149,23 +190,22 @@ public final class LiveResourceReader {
     /** Returns the quotas of the namespaces that the caller may see. */
     public List<ManagedResource> quotas() {
         List<ManagedResource> quotas = new ArrayList<>();
-        NamespacesQuery query = NamespacesQuery.all().withPageSize(PAGE_SIZE);
+        var request = ListUsageRequest.newBuilder().setPageSize(PAGE_SIZE);
         do {
-            UsagePage page = client.listUsage(query);
-            page.namespaces().stream()
-                    .map(usage -> new QuotaResource(usage.namespace(), usage.maxInstances(), usage.maxSizeBytes()))
+            ListUsageResponse page = AdminCalls.of(client).call(QuotaServiceGrpc.getListUsageMethod(), request.build());
+            page.getNamespacesList().stream()
+                    .map(usage ->
+                            new QuotaResource(usage.getNamespace(), usage.getMaxInstances(), usage.getMaxSizeBytes()))
                     .filter(quota -> !quota.fields().isEmpty())
                     .forEach(quotas::add);
-            query = query.withPageToken(page.nextPageToken());
-        } while (!query.pageToken().isEmpty());
+            request.setPageToken(page.getNextPageToken());
+        } while (!request.getPageToken().isEmpty());
         return quotas;
     }
 
     /** Returns the quota of a namespace, or empty if it has none that the caller may see. */
     public Optional<ManagedResource> findQuota(String namespace) {
-        return featureLevel() < QUOTA_LEVEL
-                ? Optional.empty()
-                : find(new ResourceId(ResourceKind.QUOTA, "", namespace), quotas());
+        return find(new ResourceId(ResourceKind.QUOTA, "", namespace), quotas());
     }
 
     public List<ManagedResource> grants() {
@@ -189,9 +229,15 @@ public final class LiveResourceReader {
         List<ManagedResource> grants = new ArrayList<>();
         String token = firstPage;
         while (true) {
-            GrantPage page = client.listGrants(token, ReadOptions.linearizable());
-            page.grants().forEach(grant -> grants.add(new GrantResource(grant, "")));
-            token = page.nextPageToken();
+            ListGrantsResponse page = AdminCalls.of(client)
+                    .call(
+                            AccessServiceGrpc.getListGrantsMethod(),
+                            ListGrantsRequest.newBuilder().setPageToken(token).build());
+            // A use of a token is no change of its grant.
+            page.getGrantsList()
+                    .forEach(grant -> grants.add(
+                            new GrantResource(grant.toBuilder().clearSecrets().build(), "")));
+            token = page.getNextPageToken();
             if (token.isEmpty()) {
                 return grants;
             }
@@ -203,26 +249,45 @@ public final class LiveResourceReader {
         }
     }
 
-    private List<ManagedResource> instances(String namespace, String service) {
-        return client.allInstances(
-                        ServiceQuery.of(service).inNamespace(namespace).withFilter(InstanceFilter.ALL))
-                .<ManagedResource>map(InstanceResource::of)
+    /** Looks up services concurrently. */
+    private List<ManagedResource> instances(String namespace, Stream<String> services) {
+        List<ServiceQuery> queries = services.map(service -> ServiceQuery.of(service)
+                        .inNamespace(namespace)
+                        .withFilter(InstanceFilter.ALL)
+                        .withLimit(PAGE_SIZE))
                 .toList();
+        List<Instance> found = new ArrayList<>();
+        for (int start = 0; start < queries.size(); start += BulkWrites.MAX_IN_FLIGHT) {
+            List<ServiceQuery> window =
+                    queries.subList(start, Math.min(start + BulkWrites.MAX_IN_FLIGHT, queries.size()));
+            List<CompletableFuture<ServiceInstances>> firstPages =
+                    window.stream().map(client.async()::discover).toList();
+            for (int i = 0; i < window.size(); i++) {
+                ServiceInstances page = BulkWrites.await(firstPages.get(i));
+                found.addAll(page.instances());
+                if (!page.nextPageToken().isEmpty()) {
+                    client.allInstances(window.get(i).withPageToken(page.nextPageToken()))
+                            .forEach(found::add);
+                }
+            }
+        }
+        return found.stream().<ManagedResource>map(InstanceResource::of).toList();
     }
 
     private List<ManagedResource> overrides(String namespace) {
         List<ManagedResource> overrides = new ArrayList<>();
-        OverridesQuery query = OverridesQuery.all()
-                .withNamespace(namespace.equals(InstanceSelection.ALL_NAMESPACES) ? "" : namespace)
-                .withPageSize(PAGE_SIZE);
+        String listed = namespace.equals(InstanceSelection.ALL_NAMESPACES) ? "" : namespace;
+        var request = ListOverridesRequest.newBuilder().setNamespace(listed).setPageSize(PAGE_SIZE);
         do {
-            DrainPage page = client.listDrains(query);
-            // Time 0 makes two reads of an override equal. The cluster itself removes expired overrides.
-            page.overrides().stream()
-                    .filter(override -> override.selection().namespace().equals(namespace))
-                    .forEach(override -> overrides.add(new OverrideResource(override, 0)));
-            query = query.withPageToken(page.nextPageToken());
-        } while (!query.pageToken().isEmpty());
+            ListOverridesResponse page = AdminCalls.of(client)
+                    .inHomeOf(listed)
+                    .call(AdminServiceGrpc.getListOverridesMethod(), request.build());
+            ListedOverrides.of(page).stream()
+                    .map(OverrideResource::of)
+                    .filter(override -> override.id().namespace().equals(namespace))
+                    .forEach(overrides::add);
+            request.setPageToken(page.getNextPageToken());
+        } while (!request.getPageToken().isEmpty());
         return overrides;
     }
 
@@ -241,13 +306,16 @@ public final class LiveResourceReader {
     /** Returns the namespaces with instances that the caller may discover. */
     public List<String> catalogNamespaces() {
         List<String> namespaces = new ArrayList<>();
-        NamespacesQuery query = NamespacesQuery.all();
+        var request = ListNamespacesRequest.newBuilder().setPageSize(PAGE_SIZE);
         try {
             do {
-                NamespacePage page = client.listNamespaces(query);
-                page.namespaces().forEach(summary -> namespaces.add(summary.namespace()));
-                query = query.withPageToken(page.nextPageToken());
-            } while (!query.pageToken().isEmpty());
+                ListNamespacesResponse page =
+                        AdminCalls.of(client).call(DiscoveryServiceGrpc.getListNamespacesMethod(), request.build());
+                page.getNamespacesList().stream()
+                        .filter(summary -> summary.getTotal() > 0)
+                        .forEach(summary -> namespaces.add(summary.getNamespace()));
+                request.setPageToken(page.getNextPageToken());
+            } while (!request.getPageToken().isEmpty());
             return namespaces;
         } catch (AccessRefusedException e) {
             return List.of(); // the caller manages only keys or grants

@@ -1,7 +1,8 @@
 package io.serviceregistry.cli.apply;
 
 import io.serviceregistry.cli.apply.PlannedChange.Action;
-import io.serviceregistry.client.Rule;
+import io.serviceregistry.client.internal.admin.Rules;
+import io.serviceregistry.proto.v1.Rule;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,7 @@ public final class LockoutGuard {
         return resources.values().stream()
                 .filter(resource -> live.permissions().isOwnGrant(resource.id())
                         && resource.findExclusion().isEmpty())
-                .flatMap(grant -> ((GrantResource) grant).grant().rules().stream())
+                .flatMap(grant -> ((GrantResource) grant).grant().getRulesList().stream())
                 .toList();
     }
 
@@ -63,9 +64,9 @@ public final class LockoutGuard {
                 .filter(change -> change.action() != Action.DELETE && change.action() != Action.SKIP)
                 .map(change -> change.resource().requiredPermissions());
         return Stream.concat(Stream.of(GrantResource.ADMIN), ofResources)
-                .flatMap(rule -> rule.verbs().stream()
+                .flatMap(rule -> rule.getVerbsList().stream()
                         .sorted()
-                        .map(verb -> new Rule(Set.of(verb), rule.namespace(), rule.service())));
+                        .map(verb -> Rules.of(Set.of(verb), rule.getNamespace(), rule.getService())));
     }
 
     private static PlannedChange keepRules(OwnPermissions caller, PlannedChange change, List<Rule> lost) {
@@ -73,13 +74,14 @@ public final class LockoutGuard {
             return change;
         }
         return lost.stream()
-                .filter(caller.withRules(stored.grant().rules())::allows)
+                .filter(caller.withRules(stored.grant().getRulesList())::allows)
                 .findFirst()
                 .map(rule -> change.action() == Action.DELETE
                         ? skip(change)
                         : change.as(
                                 Action.CONFLICT,
-                                "the caller would lose " + rule + ": use another token, or add --allow-lockout"))
+                                "the caller would lose " + Rules.format(rule)
+                                        + ": use another token, or add --allow-lockout"))
                 .orElse(change);
     }
 

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.apply;
 
-import io.serviceregistry.client.Rule;
+import io.serviceregistry.proto.v1.Rule;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

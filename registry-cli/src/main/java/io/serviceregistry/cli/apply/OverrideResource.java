@@ -1,11 +1,12 @@
 package io.serviceregistry.cli.apply;
 
+import io.serviceregistry.cli.output.ListedOverrides;
 import io.serviceregistry.client.Drain;
-import io.serviceregistry.client.DrainPage;
 import io.serviceregistry.client.InstanceSelection;
 import io.serviceregistry.client.RegistryClient;
-import io.serviceregistry.client.Rule;
-import io.serviceregistry.client.Verb;
+import io.serviceregistry.client.internal.admin.Rules;
+import io.serviceregistry.proto.v1.Rule;
+import io.serviceregistry.proto.v1.Verb;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,9 +18,26 @@ import java.util.stream.Stream;
 /**
  * A status override. Only backups supply overrides, so they have no owner.
  *
+ * @param override the request that restores the override, without its lifetime
+ * @param expiresAtMillis the registry time at which the override expires, or 0 if it never does
  * @param nowMillis the current time, on the clock of the override's expiry time
+ * @param whileOccupied true if the override has a host's default lifetime, which counts from when its last instance has left
  */
-public record OverrideResource(DrainPage.Entry override, long nowMillis) implements ManagedResource {
+public record OverrideResource(Drain override, long expiresAtMillis, long nowMillis, boolean whileOccupied)
+        implements ManagedResource {
+
+    /** Returns a stored override. Time 0 makes two reads of it equal, and the cluster itself removes expired overrides. */
+    static OverrideResource of(io.serviceregistry.proto.v1.Override stored) {
+        Drain override = new Drain(
+                ListedOverrides.selection(stored),
+                ListedOverrides.status(stored),
+                stored.getReason(),
+                stored.getOwner(),
+                null,
+                ListedOverrides.exceptServices(stored),
+                false);
+        return new OverrideResource(override, stored.getExpiresAtMillis(), 0, false);
+    }
 
     @Override
     public ResourceId id() {
@@ -55,27 +73,20 @@ public record OverrideResource(DrainPage.Entry override, long nowMillis) impleme
     @Override
     public Rule requiredPermissions() {
         String service = override.selection().service();
-        return new Rule(Set.of(Verb.OPERATE), id().namespace(), service.isEmpty() ? "*" : service);
+        return Rules.of(Set.of(Verb.VERB_OPERATE), id().namespace(), service.isEmpty() ? "*" : service);
     }
 
     @Override
     public Optional<String> findExclusion() {
-        return expires() && override.expiresAtMillis() <= nowMillis ? Optional.of("it has expired") : Optional.empty();
+        return expires() && expiresAtMillis <= nowMillis ? Optional.of("it has expired") : Optional.empty();
     }
 
     void writeTo(RegistryClient client) {
-        Drain drain = new Drain(
-                override.selection(),
-                override.status(),
-                override.reason(),
-                override.owner(),
-                Duration.ofMillis(expires() ? override.expiresAtMillis() - nowMillis : 0),
-                override.exceptServices(),
-                false);
-        drain.findOverrideRequest().ifPresentOrElse(client::setOverride, () -> client.drain(drain));
+        client.drain(override.withExpiresAfter(
+                whileOccupied ? null : Duration.ofMillis(expires() ? expiresAtMillis - nowMillis : 0)));
     }
 
     private boolean expires() {
-        return override.expiresAtMillis() != 0;
+        return expiresAtMillis != 0;
     }
 }

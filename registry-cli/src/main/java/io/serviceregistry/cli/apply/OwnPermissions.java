@@ -4,10 +4,11 @@ import static io.serviceregistry.internal.AccessSyntax.matches;
 
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
-import io.serviceregistry.client.AccessMode;
-import io.serviceregistry.client.Identity;
-import io.serviceregistry.client.Rule;
-import io.serviceregistry.client.Verb;
+import io.serviceregistry.client.internal.admin.Rules;
+import io.serviceregistry.proto.v1.AccessMode;
+import io.serviceregistry.proto.v1.Rule;
+import io.serviceregistry.proto.v1.Verb;
+import io.serviceregistry.proto.v1.WhoAmIResponse;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -18,12 +19,13 @@ import org.jspecify.annotations.Nullable;
  * Predicts which calls the cluster will allow. Lists silently omit entries that the caller may not read, and a denied write would leave a
  * plan half applied, so commands check their permissions first.
  */
-public record OwnPermissions(Identity identity) {
+public record OwnPermissions(WhoAmIResponse identity) {
 
     /** Returns true if the caller has all verbs of a rule. */
     public boolean allows(Rule needed) {
-        return needed.verbs().stream()
-                .allMatch(verb -> allows(verb, needed.namespace(), pattern -> matches(pattern, needed.service())));
+        return needed.getVerbsList().stream()
+                .allMatch(
+                        verb -> allows(verb, needed.getNamespace(), pattern -> matches(pattern, needed.getService())));
     }
 
     /** Returns true if the caller has a verb on all names with a prefix. */
@@ -38,7 +40,8 @@ public record OwnPermissions(Identity identity) {
 
     boolean allowsAnywhere(Verb verb) {
         return allowsAny(verb, "*")
-                || identity.rules().stream().anyMatch(rule -> rule.verbs().contains(verb));
+                || identity.getRulesList().stream()
+                        .anyMatch(rule -> rule.getVerbsList().contains(verb));
     }
 
     public boolean isAdmin() {
@@ -48,47 +51,51 @@ public record OwnPermissions(Identity identity) {
     /** Fails unless the caller may read a resource and, if {@code write} is true, write it. */
     public void require(ManagedResource resource, boolean write) {
         Rule all = resource.requiredPermissions();
-        Rule needed = new Rule(
-                all.verbs().stream()
-                        .filter(verb -> write || (verb != Verb.REGISTER && verb != Verb.KV_WRITE))
+        Rule needed = Rules.of(
+                all.getVerbsList().stream()
+                        .filter(verb -> write || (verb != Verb.VERB_REGISTER && verb != Verb.VERB_KV_WRITE))
                         .collect(Collectors.toSet()),
-                all.namespace(),
-                all.service());
+                all.getNamespace(),
+                all.getService());
         if (!allows(needed)) {
-            String caller =
-                    identity.names().isEmpty() ? "a caller without --token-file" : String.join(", ", identity.names());
+            String caller = identity.getNamesList().isEmpty()
+                    ? "a caller without --token-file"
+                    : String.join(", ", identity.getNamesList());
             throw new CliException(
                     CliExitCode.REFUSED,
                     "PERMISSION_DENIED",
-                    resource.id() + " needs the rule " + needed + ", which " + caller + " lacks; nothing was changed");
+                    resource.id() + " needs the rule " + Rules.format(needed) + ", which " + caller
+                            + " lacks; nothing was changed");
         }
     }
 
     /** Returns the permissions that the caller would have with other rules. */
     OwnPermissions withRules(List<Rule> rules) {
-        return new OwnPermissions(new Identity(identity.header(), identity.names(), rules, identity.mode()));
+        return new OwnPermissions(
+                identity.toBuilder().clearRules().addAllRules(rules).build());
     }
 
     /** Returns true if a resource is a grant that applies to the caller. */
     boolean isOwnGrant(ResourceId id) {
         return id.kind() == ResourceKind.GRANT
-                && Stream.concat(identity.names().stream(), Stream.of("anonymous"))
+                && Stream.concat(identity.getNamesList().stream(), Stream.of("anonymous"))
                         .anyMatch(name -> matches(id.name(), name));
     }
 
     /** Returns true if a resource is a grant that gives the caller the admin permission. */
     boolean dependsOn(@Nullable ManagedResource resource) {
         return resource instanceof GrantResource stored
-                && stored.grant().rules().stream().anyMatch(rule -> rule.verbs().contains(Verb.ADMIN))
+                && stored.grant().getRulesList().stream()
+                        .anyMatch(rule -> rule.getVerbsList().contains(Verb.VERB_ADMIN))
                 && isOwnGrant(stored.id());
     }
 
     private boolean allows(Verb verb, String namespace, Predicate<String> coversNames) {
-        return (identity.mode() == AccessMode.OPEN && verb != Verb.ADMIN)
-                || identity.names().stream().anyMatch(name -> name.startsWith("operator:"))
-                || identity.rules().stream()
-                        .anyMatch(rule -> rule.verbs().contains(verb)
-                                && matches(rule.namespace(), namespace)
-                                && coversNames.test(rule.service()));
+        return (identity.getMode() == AccessMode.ACCESS_MODE_OPEN && verb != Verb.VERB_ADMIN)
+                || identity.getNamesList().stream().anyMatch(name -> name.startsWith("operator:"))
+                || identity.getRulesList().stream()
+                        .anyMatch(rule -> rule.getVerbsList().contains(verb)
+                                && matches(rule.getNamespace(), namespace)
+                                && coversNames.test(rule.getService()));
     }
 }

@@ -24,7 +24,9 @@ public record PlannedChange(
         /** The resource is left as it is. */
         SKIP,
         /** The resource must not be written, which prevents all changes. */
-        CONFLICT;
+        CONFLICT,
+        /** The write was rejected, or its outcome is indeterminate. */
+        FAIL;
 
         public boolean isWrite() {
             return this == CREATE || this == UPDATE || this == DELETE || this == VERIFY;

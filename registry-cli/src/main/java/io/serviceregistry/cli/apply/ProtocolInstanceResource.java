@@ -8,9 +8,9 @@ import io.serviceregistry.cli.output.HumanDuration;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
-import io.serviceregistry.client.ProtocolInstance;
-import io.serviceregistry.client.Rule;
-import io.serviceregistry.client.Verb;
+import io.serviceregistry.client.internal.admin.Rules;
+import io.serviceregistry.proto.v1.Rule;
+import io.serviceregistry.proto.v1.Verb;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -23,8 +23,14 @@ import java.util.stream.Stream;
 /**
  * An instance of the Consul or Eureka API or a Consul node from a backup, or the stored instance that it would replace. The document is a
  * storage format of the node, whose field names never change.
+ *
+ * @param spec the fields that all protocols share
+ * @param protocol such as {@code consul} or {@code eureka}; empty for the registry's own API
+ * @param document the protocol's data as a backup stores it
+ * @param leaseId the lease of the stored instance, or 0 if there is none
  */
-public record ProtocolInstanceResource(ProtocolInstance instance) implements ManagedResource {
+public record ProtocolInstanceResource(InstanceSpec spec, String protocol, String document, long leaseId)
+        implements ManagedResource {
 
     private static final String NODE_NAMESPACE_PREFIX = "_consul.";
     private static final String NODE_SERVICE = "_nodes";
@@ -40,7 +46,7 @@ public record ProtocolInstanceResource(ProtocolInstance instance) implements Man
 
     /** Returns the instance without the data of its protocol. */
     InstanceResource common() {
-        return new InstanceResource(instance.spec(), instance.leaseId());
+        return new InstanceResource(spec, leaseId);
     }
 
     @Override
@@ -52,9 +58,8 @@ public record ProtocolInstanceResource(ProtocolInstance instance) implements Man
     public Map<String, Object> fields() {
         Map<String, Object> fields = new HashMap<>(common().fields());
         fields.remove("check " + NODE_CHECK);
-        Optional.ofNullable(instance.spec().lease().ttl())
-                .ifPresent(ttl -> fields.put("ttl", HumanDuration.formatExactly(ttl)));
-        addFields(instance.protocol(), document(), fields);
+        Optional.ofNullable(spec.lease().ttl()).ifPresent(ttl -> fields.put("ttl", HumanDuration.formatExactly(ttl)));
+        addFields(protocol, parsedDocument(), fields);
         if (isConsulNode()) {
             // A node is stored as a placeholder service.
             fields.keySet().removeIf(name -> name.matches("endpoints|weight|consul service .*"));
@@ -64,8 +69,8 @@ public record ProtocolInstanceResource(ProtocolInstance instance) implements Man
 
     @Override
     public Rule requiredPermissions() {
-        return new Rule(
-                Set.of(Verb.DISCOVER, Verb.REGISTER),
+        return Rules.of(
+                Set.of(Verb.VERB_DISCOVER, Verb.VERB_REGISTER),
                 id().namespace().substring(isConsulNode() ? NODE_NAMESPACE_PREFIX.length() : 0),
                 "*");
     }
@@ -82,10 +87,12 @@ public record ProtocolInstanceResource(ProtocolInstance instance) implements Man
 
     @Override
     public Optional<String> findExclusion() {
-        return switch (instance.protocol()) {
+        return switch (protocol) {
             case "" -> common().findExclusion();
             case "consul" ->
-                document().path("copied").asBoolean() ? Optional.of("the Consul bridge manages it") : Optional.empty();
+                parsedDocument().path("copied").asBoolean()
+                        ? Optional.of("the Consul bridge manages it")
+                        : Optional.empty();
             case "eureka" -> Optional.empty();
             case "eureka-peer" -> Optional.of("a Eureka server replicates it");
             default -> Optional.of("its protocol needs a newer registryctl");
@@ -98,19 +105,19 @@ public record ProtocolInstanceResource(ProtocolInstance instance) implements Man
     }
 
     public boolean hasTtl() {
-        return instance.spec().lease().ttl() != null;
+        return spec.lease().ttl() != null;
     }
 
     public boolean isConsulNode() {
-        InstanceKey key = instance.spec().key();
+        InstanceKey key = spec.key();
         return key.namespace().startsWith(NODE_NAMESPACE_PREFIX)
                 && key.service().equals(NODE_SERVICE);
     }
 
     /** Returns the id under which the node of a Consul service is stored, if it is stored at all. */
     public Optional<ResourceId> findConsulNode() {
-        InstanceKey key = instance.spec().key();
-        return instance.protocol().equals("consul") && !isConsulNode()
+        InstanceKey key = spec.key();
+        return protocol.equals("consul") && !isConsulNode()
                 ? Optional.of(new ResourceId(
                         ResourceKind.INSTANCE,
                         NODE_NAMESPACE_PREFIX + key.namespace(),
@@ -119,27 +126,28 @@ public record ProtocolInstanceResource(ProtocolInstance instance) implements Man
     }
 
     /** Returns the instance that replaces a stored one. It keeps the status, the reported check results and the health of the node. */
-    ProtocolInstance replacing(ProtocolInstanceResource stored) {
-        InstanceSpec spec = common().specReplacing(stored.common());
+    ProtocolInstanceResource replacing(ProtocolInstanceResource stored) {
+        InstanceSpec replacement = common().specReplacing(stored.common());
         List<Check> checks = Stream.concat(
-                        spec.checks().stream().filter(check -> !check.name().equals(NODE_CHECK)),
-                        stored.instance.spec().checks().stream()
+                        replacement.checks().stream()
+                                .filter(check -> !check.name().equals(NODE_CHECK)),
+                        stored.spec.checks().stream()
                                 .filter(check -> check.name().equals(NODE_CHECK)))
                 .toList();
-        JsonNode document = document();
-        if (document instanceof ObjectNode fields && stored.document() instanceof ObjectNode current) {
+        JsonNode merged = parsedDocument();
+        if (merged instanceof ObjectNode fields && stored.parsedDocument() instanceof ObjectNode current) {
             fields.setAll(current.retain(
-                    stored.instance.protocol().equals(instance.protocol())
+                    stored.protocol.equals(protocol)
                             ? List.of("maintenance", "status", "overriddenStatus")
                             : List.of()));
         }
-        return new ProtocolInstance(
-                spec.withChecks(checks), instance.protocol(), document.toString(), stored.instance.leaseId());
+        return new ProtocolInstanceResource(
+                replacement.withChecks(checks), protocol, merged.toString(), stored.leaseId);
     }
 
-    private JsonNode document() {
+    private JsonNode parsedDocument() {
         try {
-            return JSON.readTree(instance.document());
+            return JSON.readTree(document);
         } catch (JsonProcessingException e) {
             return JSON.missingNode(); // the node rejects the document, and gives the reason
         }

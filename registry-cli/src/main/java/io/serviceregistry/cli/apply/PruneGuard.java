@@ -1,8 +1,7 @@
 package io.serviceregistry.cli.apply;
 
 import io.serviceregistry.cli.apply.PlannedChange.Action;
-import io.serviceregistry.client.Grant;
-import java.util.List;
+import io.serviceregistry.proto.v1.Grant;
 import java.util.Set;
 
 /** Replaces the deletions that need an explicit option. */
@@ -34,11 +33,16 @@ public final class PruneGuard {
         }
         Grant grant = stored.grant();
         String reason = "no file could recreate this token, so it stays without rules: --prune-tokens deletes it";
-        return grant.rules().isEmpty()
+        return grant.getRulesList().isEmpty()
                 ? change.as(Action.SKIP, reason)
                 : new PlannedChange(
                         Action.UPDATE,
-                        new GrantResource(new Grant(grant.who(), List.of(), grant.note(), 0), ""),
+                        new GrantResource(
+                                grant.toBuilder()
+                                        .clearRules()
+                                        .clearExpiresAtMillis()
+                                        .build(),
+                                ""),
                         stored,
                         reason);
     }

@@ -1,8 +1,9 @@
 package io.serviceregistry.cli.apply;
 
-import io.serviceregistry.client.Rule;
-import io.serviceregistry.client.Verb;
+import io.serviceregistry.client.internal.admin.Rules;
 import io.serviceregistry.internal.SizeSyntax;
+import io.serviceregistry.proto.v1.Rule;
+import io.serviceregistry.proto.v1.Verb;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -33,6 +34,6 @@ public record QuotaResource(String namespace, long maxInstances, long maxBytes) 
 
     @Override
     public Rule requiredPermissions() {
-        return new Rule(Set.of(Verb.OPERATE), "*", "*");
+        return Rules.of(Set.of(Verb.VERB_OPERATE), "*", "*");
     }
 }

@@ -1,12 +1,13 @@
 package io.serviceregistry.cli.apply;
 
 import io.serviceregistry.client.RegistryClient;
-import io.serviceregistry.client.Rule;
 import io.serviceregistry.client.TrafficShift;
-import io.serviceregistry.client.Verb;
 import io.serviceregistry.client.WeightOverride;
 import io.serviceregistry.client.WeightOverrideRequest;
 import io.serviceregistry.client.WeightScope;
+import io.serviceregistry.client.internal.admin.Rules;
+import io.serviceregistry.proto.v1.Rule;
+import io.serviceregistry.proto.v1.Verb;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -43,8 +44,8 @@ public record WeightResource(WeightOverride override, OptionalDouble sharePercen
 
     @Override
     public Rule requiredPermissions() {
-        return new Rule(
-                Set.of(Verb.OPERATE),
+        return Rules.of(
+                Set.of(Verb.VERB_OPERATE),
                 override.scope().namespace(),
                 override.scope().service());
     }

@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.certs;
 
 import io.serviceregistry.internal.Certificates;
+import io.serviceregistry.internal.file.InvalidTextException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -38,7 +39,8 @@ public record CaBundle(List<String> certificates) {
             }
             return new CaBundle(encoded);
         } catch (IOException | CertificateException | CertsException e) {
-            throw new IllegalArgumentException(file + " is not a readable file with CA certificates in PEM", e);
+            String cause = e.getCause() instanceof InvalidTextException text ? ": " + text.problem() : "";
+            throw new IllegalArgumentException(file + " is not a readable file with CA certificates in PEM" + cause, e);
         }
     }
 

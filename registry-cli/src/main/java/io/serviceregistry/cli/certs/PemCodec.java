@@ -1,9 +1,10 @@
 package io.serviceregistry.cli.certs;
 
-import io.serviceregistry.internal.Certificates;
+import io.serviceregistry.internal.file.InvalidTextException;
+import io.serviceregistry.internal.file.TextFileReader;
+import io.serviceregistry.internal.tls.PemBlock;
+import java.io.EOFException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -14,7 +15,6 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** Reads and writes certificates and private keys in PEM format (RFC 7468). */
 final class PemCodec {
@@ -36,11 +36,11 @@ final class PemCodec {
     static List<X509Certificate> certificates(Path file) throws IOException {
         try {
             List<X509Certificate> certificates = new ArrayList<>();
-            for (byte[] block : blocks(file, CERTIFICATE)) {
-                certificates.add(Certificates.parse(block));
+            for (PemBlock block : blocks(file, CERTIFICATE)) {
+                certificates.add(block.certificate());
             }
             return certificates;
-        } catch (CertificateException | IllegalArgumentException e) {
+        } catch (CertificateException | EOFException | IllegalArgumentException e) {
             throw new CertsException(file + " is damaged (expected: certificates in PEM)", e);
         }
     }
@@ -48,8 +48,9 @@ final class PemCodec {
     static PrivateKey key(Path file) throws IOException {
         try {
             return KeyFactory.getInstance("EC")
-                    .generatePrivate(new PKCS8EncodedKeySpec(blocks(file, KEY).get(0)));
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
+                    .generatePrivate(
+                            new PKCS8EncodedKeySpec(blocks(file, KEY).get(0).bytes()));
+        } catch (GeneralSecurityException | EOFException | IllegalArgumentException e) {
             throw new CertsException(file + " is not a key created by 'certs init'", e);
         }
     }
@@ -59,14 +60,14 @@ final class PemCodec {
                 "-----BEGIN " + label + "-----\n" + LINES.encodeToString(der) + "\n-----END " + label + "-----\n");
     }
 
-    /** Returns the decoded PEM blocks with the given label. Drops NUL bytes, so that UTF-16 files can be read as ASCII. */
-    private static List<byte[]> blocks(Path file, String label) throws IOException {
-        String text = Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", "");
-        List<byte[]> blocks = Pattern.compile("-----BEGIN " + label + "-----([^-]*)-----END")
-                .matcher(text)
-                .results()
-                .map(block -> Base64.getMimeDecoder().decode(block.group(1)))
-                .toList();
+    /** Returns the PEM blocks with the given label. */
+    private static List<PemBlock> blocks(Path file, String label) throws IOException {
+        List<PemBlock> blocks;
+        try {
+            blocks = PemBlock.findAll(TextFileReader.read(file), label);
+        } catch (InvalidTextException e) {
+            throw new CertsException(file + ": " + e.getMessage(), e);
+        }
         if (blocks.isEmpty()) {
             throw new IllegalArgumentException("no " + label);
         }

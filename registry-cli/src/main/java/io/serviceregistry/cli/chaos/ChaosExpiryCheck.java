@@ -7,12 +7,10 @@ import io.serviceregistry.client.InstanceNotFoundException;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.LeaseUnknownException;
-import io.serviceregistry.client.NodeDetails;
-import io.serviceregistry.client.NodeRole;
-import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.ServiceQuery;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.client.lock.LockSpec;
 import io.serviceregistry.internal.expiry.AbandonedLeaseChecker;
 import io.serviceregistry.internal.expiry.AbandonedLeaseChecker.LeaseCalls;
@@ -22,6 +20,9 @@ import io.serviceregistry.internal.expiry.HealthyMajorityTimer;
 import io.serviceregistry.internal.expiry.HealthyMajorityTimer.MemberReport;
 import io.serviceregistry.internal.expiry.SuspensionClaim;
 import io.serviceregistry.internal.expiry.SuspensionClaim.Kind;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.NodeRole;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -203,37 +204,36 @@ final class ChaosExpiryCheck implements AutoCloseable {
 
     private Duration requestStatus(String node, String address) {
         try {
-            NodeDetails<NodeStatus> details = client(node).statusDetails(address);
-            NodeStatus status = details.value();
-            if (status.ready() && status.header().role() == NodeRole.LEADER) {
+            StatusResponse status = AdminCalls.of(client(node)).at(address).call(AdminServiceGrpc.getStatusMethod());
+            if (status.getReady() && status.getHeader().getRole() == NodeRole.NODE_ROLE_LEADER) {
                 leaderListener.accept(node);
             }
             majority.onStatus(new MemberReport(
                     node,
-                    status.ready(),
-                    status.header().role() == NodeRole.LEADER,
-                    status.term(),
-                    status.header().logIndex(),
-                    claimOf(details),
-                    details.minReadyReplicas(),
-                    details.stalledMembers()));
+                    status.getReady(),
+                    status.getHeader().getRole() == NodeRole.NODE_ROLE_LEADER,
+                    status.getTerm(),
+                    status.getHeader().getLogIndex(),
+                    claimOf(status),
+                    status.getMinReadyReplicas(),
+                    status.getStalledMembersList()));
         } catch (RegistryException e) {
             // A node that does not respond soon counts as unhealthy.
         }
         return HealthyMajorityTimer.STATUS_INTERVAL;
     }
 
-    private static SuspensionClaim claimOf(NodeDetails<NodeStatus> details) {
-        Kind kind = details.expirySuspendedCause()
-                .map(cause -> switch (cause) {
-                    case MINORITY_OVERLOAD, CLUSTER_OVERLOAD -> Kind.OVERLOAD;
-                    case LEADER_STALL -> Kind.LEADER_STALL;
-                    case REPLICA_SHORTAGE, REPLICA_OUTAGE -> Kind.MISSING_REPLICAS;
-                    case REPLICA_LOSS -> Kind.LOST_REPLICA;
-                    case UNKNOWN -> Kind.UNKNOWN;
-                })
-                .orElse(Kind.NONE);
-        return new SuspensionClaim(kind, details.overloadedNodes(), details.expirySuspendedReason());
+    private static SuspensionClaim claimOf(StatusResponse status) {
+        Kind kind = switch (status.getExpirySuspendedCause()) {
+            case EXPIRY_SUSPENSION_CAUSE_MINORITY_OVERLOAD, EXPIRY_SUSPENSION_CAUSE_CLUSTER_OVERLOAD -> Kind.OVERLOAD;
+            case EXPIRY_SUSPENSION_CAUSE_LEADER_STALL -> Kind.LEADER_STALL;
+            case EXPIRY_SUSPENSION_CAUSE_REPLICA_SHORTAGE, EXPIRY_SUSPENSION_CAUSE_REPLICA_OUTAGE ->
+                Kind.MISSING_REPLICAS;
+            case EXPIRY_SUSPENSION_CAUSE_REPLICA_LOSS -> Kind.LOST_REPLICA;
+            case EXPIRY_SUSPENSION_CAUSE_UNSPECIFIED, UNRECOGNIZED ->
+                status.getExpirySuspendedReason().isEmpty() ? Kind.NONE : Kind.UNKNOWN;
+        };
+        return new SuspensionClaim(kind, status.getOverloadedNodesList(), status.getExpirySuspendedReason());
     }
 
     private RegistryClient connectTo(String node) {

@@ -10,11 +10,13 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.LeaseReplacedException;
 import io.serviceregistry.client.LeaseUnknownException;
-import io.serviceregistry.client.Member;
 import io.serviceregistry.client.RegisterCondition;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -180,11 +182,15 @@ final class ChaosWorkload implements AutoCloseable {
     /** Returns true if these nodes are voting members and all members are ready; false if the cluster does not respond. */
     boolean areReadyVoters(List<String> nodeIds) {
         try {
-            List<Member> members = client.listMembers().members();
-            List<String> voters =
-                    members.stream().filter(Member::voter).map(Member::nodeId).toList();
+            List<Member> members = AdminCalls.of(client)
+                    .call(AdminServiceGrpc.getListMembersMethod())
+                    .getMembersList();
+            List<String> voters = members.stream()
+                    .filter(Member::getVoter)
+                    .map(Member::getNodeId)
+                    .toList();
             return voters.containsAll(nodeIds)
-                    && members.stream().map(Member::status).allMatch(status -> status != null && status.ready());
+                    && members.stream().allMatch(member -> member.getStatus().getReady());
         } catch (RegistryException e) {
             return false;
         }
@@ -193,7 +199,10 @@ final class ChaosWorkload implements AutoCloseable {
     /** Returns true if the node at this address responds, and is ready. */
     boolean isReady(String address) {
         try {
-            return client.status(address).ready();
+            return AdminCalls.of(client)
+                    .at(address)
+                    .call(AdminServiceGrpc.getStatusMethod())
+                    .getReady();
         } catch (RegistryException e) {
             return false;
         }

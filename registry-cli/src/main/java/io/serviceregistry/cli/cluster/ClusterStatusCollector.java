@@ -1,11 +1,10 @@
 package io.serviceregistry.cli.cluster;
 
 import io.serviceregistry.cli.cluster.ClusterStatusReport.DigestComparison;
-import io.serviceregistry.cli.cluster.NodeStatusSource.Response;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.cli.time.PollingDeadline;
 import io.serviceregistry.client.AccessRefusedException;
-import io.serviceregistry.client.NodeStatus;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,11 +55,11 @@ public final class ClusterStatusCollector {
         List<MemberDescriptor> queried = descriptors;
         Map<String, AccessRefusedException> denials = new LinkedHashMap<>();
         int required = descriptors.size() == 1 ? 1 : 2; // The only voter has no other to differ from.
-        Map<String, Response> statuses;
+        Map<String, StatusResponse> statuses;
         Map<String, DigestAtIndex> common;
         do {
             statuses = queryAll(queried, denials);
-            statuses.forEach((id, response) -> seen.add(id, DigestAtIndex.of(response.status())));
+            statuses.forEach((id, status) -> seen.add(id, DigestAtIndex.of(status)));
             Set<String> responding = statuses.keySet();
             queried = descriptors.stream()
                     .filter(member -> responding.contains(member.id()))
@@ -80,22 +79,21 @@ public final class ClusterStatusCollector {
 
     private static ClusterStatusReport report(
             List<MemberDescriptor> descriptors,
-            Map<String, Response> statuses,
+            Map<String, StatusResponse> statuses,
             Map<String, AccessRefusedException> denials,
             Map<String, DigestAtIndex> common) {
         // Only the latest term counts: a deposed leader gets no acknowledgements from anyone.
         long term = statuses.values().stream()
-                .mapToLong(response -> response.status().term())
+                .mapToLong(StatusResponse::getTerm)
                 .max()
                 .orElse(0);
         Set<String> stalled = statuses.values().stream()
-                .filter(response -> response.status().term() == term)
-                .flatMap(response -> response.stalledMembers().stream())
+                .filter(status -> status.getTerm() == term)
+                .flatMap(status -> status.getStalledMembersList().stream())
                 .collect(Collectors.toSet());
         List<MemberStatusReport> members = descriptors.stream()
                 .map(member -> {
-                    Response response = statuses.get(member.id());
-                    NodeStatus status = response == null ? null : response.status();
+                    StatusResponse status = statuses.get(member.id());
                     DigestAtIndex position =
                             status == null ? null : common.getOrDefault(member.id(), DigestAtIndex.of(status));
                     return new MemberStatusReport(
@@ -108,15 +106,15 @@ public final class ClusterStatusCollector {
                 ReplicaSetReport.select(statuses.values()));
     }
 
-    private Map<String, Response> queryAll(
+    private Map<String, StatusResponse> queryAll(
             List<MemberDescriptor> descriptors, Map<String, AccessRefusedException> denials) {
-        Map<String, CompletableFuture<Optional<Response>>> queried = new LinkedHashMap<>();
+        Map<String, CompletableFuture<Optional<StatusResponse>>> queried = new LinkedHashMap<>();
         for (MemberDescriptor member : descriptors) {
             if (member.mayRespond()) {
                 queried.put(member.id(), CompletableFuture.supplyAsync(() -> source.fetch(member), executor));
             }
         }
-        Map<String, Response> statuses = new LinkedHashMap<>();
+        Map<String, StatusResponse> statuses = new LinkedHashMap<>();
         queried.forEach((id, call) -> {
             try {
                 call.join().ifPresent(status -> statuses.put(id, status));

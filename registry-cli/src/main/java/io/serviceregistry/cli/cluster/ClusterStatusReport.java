@@ -43,7 +43,7 @@ public record ClusterStatusReport(
         return members.stream()
                 .filter(MemberStatusReport::isLeader)
                 .max(Comparator.comparingLong(
-                        member -> Objects.requireNonNull(member.status()).term()))
+                        member -> Objects.requireNonNull(member.status()).getTerm()))
                 .map(MemberStatusReport::id);
     }
 
@@ -85,6 +85,7 @@ public record ClusterStatusReport(
     }
 
     private static boolean reportsLeader(MemberStatusReport member, String leader) {
-        return member.status() != null && member.status().header().leaderId().equals(leader);
+        return member.status() != null
+                && member.status().getHeader().getLeaderId().equals(leader);
     }
 }

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.cluster;
 
-import io.serviceregistry.client.NodeStatus;
+import io.serviceregistry.proto.v1.StatusResponse;
 
 /**
  * A node's revision and state digest at one log index.
@@ -9,7 +9,8 @@ import io.serviceregistry.client.NodeStatus;
  * @param digest the digest of all replicated state at that index
  */
 public record DigestAtIndex(long logIndex, long revision, String digest) {
-    static DigestAtIndex of(NodeStatus status) {
-        return new DigestAtIndex(status.header().logIndex(), status.header().revision(), status.stateDigest());
+    static DigestAtIndex of(StatusResponse status) {
+        return new DigestAtIndex(
+                status.getHeader().getLogIndex(), status.getHeader().getRevision(), status.getStateDigest());
     }
 }

@@ -1,11 +1,10 @@
 package io.serviceregistry.cli.cluster;
 
 import io.serviceregistry.client.AccessRefusedException;
-import io.serviceregistry.client.AnswerHeader;
-import io.serviceregistry.client.Member;
-import io.serviceregistry.client.NodeDetails;
-import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.Member;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -33,22 +32,20 @@ public record MemberResponses<T>(Map<String, T> byNode, Map<String, String> fail
      * @throws RegistryException if no node responds
      */
     public static <T> MemberResponses<T> gather(
-            RegistryClient client,
+            AdminCalls admin,
             List<String> addresses,
             Function<String, CompletableFuture<T>> request,
-            Function<T, AnswerHeader> header) {
-        Map<String, String> nodes = advertisedAddresses(client);
+            Function<T, String> nodeId) {
+        Map<String, String> nodes = advertisedAddresses(admin);
         Map<String, T> byNode = new TreeMap<>();
         Map<String, RegistryException> failures = new LinkedHashMap<>();
-        queryAll(addresses, request, failures)
-                .forEach(response -> byNode.put(header.apply(response).nodeId(), response));
+        queryAll(addresses, request, failures).forEach(response -> byNode.put(nodeId.apply(response), response));
         List<String> advertised = nodes.entrySet().stream()
                 .filter(node -> !byNode.containsKey(node.getKey()))
                 .map(Map.Entry::getValue)
                 .filter(address -> !address.isEmpty() && !addresses.contains(address))
                 .toList();
-        queryAll(advertised, request, failures)
-                .forEach(response -> byNode.put(header.apply(response).nodeId(), response));
+        queryAll(advertised, request, failures).forEach(response -> byNode.put(nodeId.apply(response), response));
         Map<String, String> failedNodes = new TreeMap<>();
         nodes.forEach((id, address) -> {
             if (!byNode.containsKey(id)) {
@@ -62,11 +59,13 @@ public record MemberResponses<T>(Map<String, T> byNode, Map<String, String> fail
     }
 
     /** Returns the gRPC addresses by node id. Those of the members are empty if a replica responds. */
-    private static Map<String, String> advertisedAddresses(RegistryClient client) {
+    private static Map<String, String> advertisedAddresses(AdminCalls admin) {
         Map<String, String> addresses = new TreeMap<>();
-        for (NodeDetails<Member> member : client.listMemberDetails()) {
-            addresses.put(member.value().nodeId(), member.value().grpcAddress());
-            member.replicas().forEach(replica -> addresses.put(replica.nodeId(), replica.grpcAddress()));
+        for (Member member : admin.call(AdminServiceGrpc.getListMembersMethod()).getMembersList()) {
+            addresses.put(member.getNodeId(), member.getGrpcAddress());
+            member.getStatus()
+                    .getReplicasList()
+                    .forEach(replica -> addresses.put(replica.getNodeId(), replica.getGrpcAddress()));
         }
         return addresses;
     }

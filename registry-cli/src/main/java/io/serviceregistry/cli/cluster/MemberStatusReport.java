@@ -1,7 +1,8 @@
 package io.serviceregistry.cli.cluster;
 
-import io.serviceregistry.client.NodeRole;
-import io.serviceregistry.client.NodeStatus;
+import io.serviceregistry.cli.text.EnumNames;
+import io.serviceregistry.proto.v1.NodeRole;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record MemberStatusReport(
         MemberDescriptor descriptor,
-        @Nullable NodeStatus status,
+        @Nullable StatusResponse status,
         @Nullable DigestAtIndex position,
         boolean accessDenied,
         boolean stalled) {
@@ -27,7 +28,7 @@ public record MemberStatusReport(
     /** Returns the member's role or why it has none: leader, follower, candidate, not_serving, stopped, paused, unreachable or refusing. */
     public String role() {
         if (status != null) {
-            return status.header().role().name().toLowerCase(Locale.ROOT);
+            return EnumNames.lowerCase(status.getHeader().getRole());
         }
         if (accessDenied) {
             return "refusing";
@@ -40,9 +41,9 @@ public record MemberStatusReport(
     /** Returns true if the member is a ready leader, or a ready follower that acknowledges entries. */
     public boolean healthy() {
         return status != null
-                && status.ready()
+                && status.getReady()
                 && !stalled
-                && (isLeader() || status.header().role() == NodeRole.FOLLOWER);
+                && (isLeader() || status.getHeader().getRole() == NodeRole.NODE_ROLE_FOLLOWER);
     }
 
     /** Returns a human-readable reason why the member is unhealthy, or the empty string if it is healthy. */
@@ -50,13 +51,13 @@ public record MemberStatusReport(
         if (healthy()) {
             return "";
         }
-        if (status != null && status.ready() && stalled) {
+        if (status != null && status.getReady() && stalled) {
             return "acknowledges no log entries";
         }
-        return status == null ? role() : status.notReadyReason().isEmpty() ? role() : status.notReadyReason();
+        return status == null ? role() : status.getNotReadyReason().isEmpty() ? role() : status.getNotReadyReason();
     }
 
     boolean isLeader() {
-        return status != null && status.header().role() == NodeRole.LEADER;
+        return status != null && status.getHeader().getRole() == NodeRole.NODE_ROLE_LEADER;
     }
 }

@@ -1,8 +1,9 @@
 package io.serviceregistry.cli.cluster;
 
-import io.serviceregistry.client.MissingRight;
-import io.serviceregistry.client.MissingRights;
-import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.ListMissingRightsResponse;
+import io.serviceregistry.proto.v1.MissingRight;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -17,18 +18,21 @@ import java.util.Map;
  * @param within older calls are ignored: a node retains them for a day, but their caller may have obtained a token since
  */
 public record MissingPermissionsReport(
-        List<MissingRights> responses, Map<String, String> failedNodes, Duration within) {
+        List<ListMissingRightsResponse> responses, Map<String, String> failedNodes, Duration within) {
     /** Queries all members, as {@link MemberResponses#gather} does. */
-    public static MissingPermissionsReport gather(RegistryClient client, List<String> addresses, Duration within) {
-        MemberResponses<MissingRights> all =
-                MemberResponses.gather(client, addresses, client.async()::listMissingRights, MissingRights::header);
+    public static MissingPermissionsReport gather(AdminCalls admin, List<String> addresses, Duration within) {
+        MemberResponses<ListMissingRightsResponse> all = MemberResponses.gather(
+                admin,
+                addresses,
+                address -> admin.at(address).callAsync(AccessServiceGrpc.getListMissingRightsMethod()),
+                response -> response.getHeader().getNodeId());
         return new MissingPermissionsReport(List.copyOf(all.byNode().values()), all.failedNodes(), within);
     }
 
     /** Returns the missing permissions seen within the time window, most recent first. */
     public List<MissingRight> missing() {
         return kinds().stream()
-                .filter(each -> each.age().compareTo(within) <= 0)
+                .filter(each -> Duration.ofMillis(each.getAgeMillis()).compareTo(within) <= 0)
                 .toList();
     }
 
@@ -41,10 +45,10 @@ public record MissingPermissionsReport(
     private List<MissingRight> kinds() {
         Map<List<String>, MissingRight> kinds = new LinkedHashMap<>();
         responses.stream()
-                .flatMap(nodeResponse -> nodeResponse.missing().stream())
-                .sorted(Comparator.comparing(MissingRight::age))
+                .flatMap(nodeResponse -> nodeResponse.getMissingList().stream())
+                .sorted(Comparator.comparingLong(MissingRight::getAgeMillis))
                 .forEach(each -> kinds.merge(
-                        List.of(each.caller(), each.address(), each.call(), each.missing()),
+                        List.of(each.getCaller(), each.getAddress(), each.getCall(), each.getMissing()),
                         each,
                         MissingPermissionsReport::sum));
         return List.copyOf(kinds.values());
@@ -53,14 +57,14 @@ public record MissingPermissionsReport(
     /** Returns the ids of the nodes whose list is truncated because they had too many callers. */
     public List<String> incomplete() {
         return responses.stream()
-                .filter(MissingRights::incomplete)
-                .map(nodeResponse -> nodeResponse.header().nodeId())
+                .filter(ListMissingRightsResponse::getIncomplete)
+                .map(nodeResponse -> nodeResponse.getHeader().getNodeId())
                 .toList();
     }
 
     /** Returns true if enforcing access control would reject at least one known caller. */
     public boolean wouldRejectCallers() {
-        return !missing().stream().allMatch(MissingRight::allowedAsAnonymous);
+        return !missing().stream().allMatch(MissingRight::getAllowedAsAnonymous);
     }
 
     /** Returns true if every member returned a complete list and enforcing access control would reject no caller. */
@@ -69,13 +73,9 @@ public record MissingPermissionsReport(
     }
 
     private static MissingRight sum(MissingRight later, MissingRight earlier) {
-        return new MissingRight(
-                later.caller(),
-                later.address(),
-                later.call(),
-                later.missing(),
-                later.allowedAsAnonymous() && earlier.allowedAsAnonymous(),
-                later.calls() + earlier.calls(),
-                later.age());
+        return later.toBuilder()
+                .setAllowedAsAnonymous(later.getAllowedAsAnonymous() && earlier.getAllowedAsAnonymous())
+                .setCalls(later.getCalls() + earlier.getCalls())
+                .build();
     }
 }

@@ -1,7 +1,7 @@
 package io.serviceregistry.cli.cluster;
 
-import io.serviceregistry.client.NodeDetails;
-import io.serviceregistry.client.NodeRole;
+import io.serviceregistry.proto.v1.NodeRole;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -22,20 +22,18 @@ public record ReplicaSetReport(List<ReplicaStatusReport> all, int minReady) {
         all = List.copyOf(all);
     }
 
-    static ReplicaSetReport of(NodeDetails<?> voter) {
+    private static ReplicaSetReport of(StatusResponse voter) {
         return new ReplicaSetReport(
-                voter.replicas().stream().map(ReplicaStatusReport::of).toList(), voter.minReadyReplicas());
+                voter.getReplicasList().stream().map(ReplicaStatusReport::of).toList(), voter.getMinReadyReplicas());
     }
 
     /** Returns the view of the latest leader, which decides on lease expiry. Without one, uses the voter that lists the most replicas. */
-    static ReplicaSetReport select(Collection<NodeStatusSource.Response> voters) {
+    static ReplicaSetReport select(Collection<StatusResponse> voters) {
         return voters.stream()
-                .filter(voter -> voter.status().header().role() == NodeRole.LEADER)
-                .max(Comparator.comparingLong(voter -> voter.status().term()))
-                .or(() -> voters.stream()
-                        .max(Comparator.comparingInt(
-                                voter -> voter.replicas().all().size())))
-                .map(NodeStatusSource.Response::replicas)
+                .filter(voter -> voter.getHeader().getRole() == NodeRole.NODE_ROLE_LEADER)
+                .max(Comparator.comparingLong(StatusResponse::getTerm))
+                .or(() -> voters.stream().max(Comparator.comparingInt(StatusResponse::getReplicasCount)))
+                .map(ReplicaSetReport::of)
                 .orElse(NONE);
     }
 

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.cluster;
 
-import io.serviceregistry.client.ReadReplica;
+import io.serviceregistry.proto.v1.ReplicaStatus;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * @param reported the replica's last report to a voter, or null for a replica of the local cluster that the voter does not list
  */
 public record ReplicaStatusReport(
-        MemberDescriptor descriptor, @Nullable ReadReplica reported) {
-    static ReplicaStatusReport of(ReadReplica replica) {
-        String http = replica.httpAddress().isEmpty() ? null : replica.httpAddress();
+        MemberDescriptor descriptor, @Nullable ReplicaStatus reported) {
+    static ReplicaStatusReport of(ReplicaStatus replica) {
+        String http = replica.getHttpAddress().isEmpty() ? null : replica.getHttpAddress();
         return new ReplicaStatusReport(
-                new MemberDescriptor(replica.nodeId(), replica.grpcAddress(), http, "", null, null), replica);
+                new MemberDescriptor(replica.getNodeId(), replica.getGrpcAddress(), http, "", null, null), replica);
     }
 
     public String id() {
@@ -22,7 +22,7 @@ public record ReplicaStatusReport(
     }
 
     public boolean ready() {
-        return descriptor.mayRespond() && reported != null && reported.ready();
+        return descriptor.mayRespond() && reported != null && reported.getReady();
     }
 
     /** Returns a human-readable reason why the replica is not ready, or the empty string if it is. */
@@ -30,6 +30,6 @@ public record ReplicaStatusReport(
         if (descriptor.process() != null && !descriptor.mayRespond()) {
             return descriptor.process().name().toLowerCase(Locale.ROOT);
         }
-        return reported == null ? "no report" : reported.notReadyReason();
+        return reported == null ? "no report" : reported.getNotReadyReason();
     }
 }

@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.command;
 
+import io.serviceregistry.cli.command.common.CliCommand;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
@@ -59,6 +60,9 @@ final class HelpExamples {
         # Replace its metadata.
         update payments p1 --meta version=2 --meta team=shop
         deregister payments p1
+        # See which instances a retired service has left, and then remove them.
+        deregister reports --all --dry-run
+        deregister reports --all --yes
         # Show what would change, including deletions.
         apply -f shop-config --prune --dry-run
         # Make these changes.
@@ -84,10 +88,16 @@ final class HelpExamples {
         discover payments --zone eu-1
         # List the instances of one version, whatever their status.
         discover payments -l version=2 --all
+        # Wait for three healthy instances.
+        discover payments --wait 2m --min-healthy 3
+        # Find forgotten instances in all namespaces.
+        discover --unchecked -n '*'
         # Watch one service.
         watch payments
         # Print each change in a namespace as a line of JSON.
         watch --ns shop --all -o json
+        # Run a command with the instances, whenever they change.
+        watch payments --exec 'jq .healthy'
         # Keep a file up to date, and reload nginx after each change.
         template pay.mustache:pay.conf --reload 'nginx -s reload'
         # Render it once.
@@ -101,6 +111,9 @@ final class HelpExamples {
         # List those of another namespace, even if there is no leader.
         services --ns shop --consistency local
         namespaces
+        # See what a team has left behind, and then remove it.
+        namespaces delete shop --dry-run
+        namespaces delete shop --yes
         # Find out why an instance gets no calls.
         instance payments p1
         # Print all of its fields as JSON.
@@ -140,7 +153,7 @@ final class HelpExamples {
         # Show what draining a zone would do.
         drain --zone eu-1 --dry-run
         # Drain it for an hour, unless a service would have no instance left.
-        drain --zone eu-1 --for 1h --if-available
+        drain --zone eu-1 --for 1h
         # Send calls to one instance again.
         undrain payments p1
         # End the drain of a zone.
@@ -203,6 +216,7 @@ final class HelpExamples {
         token create pay --allow register:payments --out pay.token
         # Allow lookups in all namespaces for 90 days.
         token create monitor --allow 'discover:*/*' --for 90d
+        token rotate pay --overlap 24h --out pay.token --force
         token list
         token revoke pay
         # Let callers without a token look up one service for a week.
@@ -226,6 +240,7 @@ final class HelpExamples {
         history --zone eu-1c --since 2h
         debug incident.zip
         consumers payments
+        top
         transfer-leadership n2
         upgrade finalize
         # Test your application: hit its Compose service stock while calling it.
@@ -245,7 +260,7 @@ final class HelpExamples {
         if (command.parent() == null) {
             return FIRST_STEPS.stream().map(line -> PROGRAM + line).toList();
         }
-        if (command.subcommands().isEmpty()) {
+        if (command.subcommands().isEmpty() || command.userObject() instanceof CliCommand) {
             return examplesOf(command).stream().flatMap(List::stream).toList();
         }
         return command.subcommands().values().stream()

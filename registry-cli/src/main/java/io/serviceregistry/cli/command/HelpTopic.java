@@ -7,7 +7,7 @@ enum HelpTopic {
     DISCOVERY("Find services", "services", "discover", "instance", "watch", "namespaces"),
     REGISTRATION("Register instances", "register", "renew", "update", "deregister"),
     TRAFFIC("Control traffic", "drain", "undrain", "weight", "override"),
-    INCIDENTS("Investigate an incident", "history", "losses", "hold", "consumers", "debug"),
+    INCIDENTS("Investigate an incident", "history", "losses", "hold", "consumers", "top", "debug"),
     INTEGRATIONS("Connect hosts, proxies and Kubernetes", "agent", "template", "xds", "kubernetes"),
     FILES("Manage the registry from files", "apply", "export"),
     COORDINATION("Use locks and keys", "lock", "locks", "session", "kv"),

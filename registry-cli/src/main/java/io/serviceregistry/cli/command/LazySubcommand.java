@@ -2,52 +2,60 @@ package io.serviceregistry.cli.command;
 
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** A top-level command and its subcommands. They are added to picocli only if needed, because inspecting their options is slow. */
-record LazySubcommand(Object command, List<Object> children) {
-    LazySubcommand(Object command, Object... children) {
-        this(command, List.of(children));
+/**
+ * A command and its subcommands. They are constructed only if needed, because picocli is slow to inspect their options.
+ *
+ * @param name the name in the {@link Command} annotation of {@code type}, which is also slow to read for every command
+ */
+record LazySubcommand(String name, Class<?> type, List<Class<?>> children) {
+    /** Adds the candidate that the arguments name, or all candidates if help, completion or an error message may list them. */
+    static void addNeeded(
+            List<LazySubcommand> candidates, CommandLine parent, List<String> args, CliInvocationContext session) {
+        List<String> rest = withoutLeadingOptions(args, parent);
+        for (LazySubcommand candidate : candidates) {
+            if (!rest.isEmpty() && candidate.name.equals(rest.get(0)) && !candidate.describesOthers()) {
+                candidate.addTo(parent, rest.subList(1, rest.size()), session);
+                return;
+            }
+        }
+        for (LazySubcommand candidate : candidates) {
+            candidate.addTo(parent, List.of(), session);
+        }
     }
 
-    /** Returns the command that the arguments name, or all commands if help, completion or an error message may list them. */
-    static List<LazySubcommand> neededFor(String[] args, CommandLine root, List<LazySubcommand> all) {
+    private static List<String> withoutLeadingOptions(List<String> args, CommandLine command) {
         int position = 0;
-        while (position < args.length) {
-            String[] nameAndValue = args[position].split("=", 2);
-            OptionSpec option = root.getCommandSpec().optionsMap().get(nameAndValue[0]);
+        while (position < args.size()) {
+            String[] nameAndValue = args.get(position).split("=", 2);
+            OptionSpec option = command.getCommandSpec().optionsMap().get(nameAndValue[0]);
             if (option == null || option.usageHelp()) {
-                break;
+                return args.subList(position, args.size());
             }
             position += nameAndValue.length == 1 ? 1 + option.arity().min() : 1;
         }
-        for (LazySubcommand candidate : all) {
-            if (position < args.length && candidate.name().equals(args[position])) {
-                return candidate.describesOthers() ? all : List.of(candidate);
-            }
+        return List.of();
+    }
+
+    private void addTo(CommandLine parent, List<String> args, CliInvocationContext session) {
+        CommandLine line = new CommandLine(type).setHelpFactory(new HelpFactory());
+        if (line.getCommand() instanceof CliCommand command) {
+            command.attachTo(session);
         }
-        return all;
-    }
-
-    void addTo(CommandLine root, CliInvocationContext session) {
-        Stream.concat(Stream.of(command), children.stream())
-                .filter(CliCommand.class::isInstance)
-                .forEach(each -> ((CliCommand) each).attachTo(session));
-        CommandLine line = new CommandLine(command);
-        children.forEach(line::addSubcommand);
-        root.addSubcommand(line);
-        line.setHelpFactory(SubcommandHelp::new);
-    }
-
-    private String name() {
-        return command.getClass().getAnnotation(Command.class).name();
+        parent.addSubcommand(line);
+        List<LazySubcommand> candidates = new ArrayList<>();
+        for (Class<?> child : children) {
+            candidates.add(new LazySubcommand(child.getAnnotation(Command.class).name(), child, List.of()));
+        }
+        addNeeded(candidates, line, args, session);
     }
 
     private boolean describesOthers() {
-        return command instanceof HelpCommand || command instanceof ShellCompletionCommand;
+        return type == HelpCommand.class || type == ShellCompletionCommand.class;
     }
 }

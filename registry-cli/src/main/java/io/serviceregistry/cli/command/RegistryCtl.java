@@ -15,6 +15,7 @@ import io.serviceregistry.cli.command.backup.BackupCliCommand;
 import io.serviceregistry.cli.command.backup.ImportBackupCommand;
 import io.serviceregistry.cli.command.backup.ResumeLocksCommand;
 import io.serviceregistry.cli.command.catalog.ConsumersCliCommand;
+import io.serviceregistry.cli.command.catalog.DeleteNamespaceCommand;
 import io.serviceregistry.cli.command.catalog.DeregisterCliCommand;
 import io.serviceregistry.cli.command.catalog.DiscoverCliCommand;
 import io.serviceregistry.cli.command.catalog.DrainCliCommand;
@@ -44,13 +45,14 @@ import io.serviceregistry.cli.command.cluster.LocalNodeControlCommand;
 import io.serviceregistry.cli.command.cluster.MembersCliCommand;
 import io.serviceregistry.cli.command.cluster.NodeStatusCommand;
 import io.serviceregistry.cli.command.cluster.RollingRestartCommand;
+import io.serviceregistry.cli.command.cluster.TopCommand;
 import io.serviceregistry.cli.command.cluster.TransferLeadershipCommand;
 import io.serviceregistry.cli.command.cluster.UpgradeCliCommand;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.command.common.CommandGroup;
+import io.serviceregistry.cli.command.common.FileArgument;
 import io.serviceregistry.cli.command.common.GlobalOptions;
 import io.serviceregistry.cli.command.common.ProcessContext;
-import io.serviceregistry.cli.command.common.UsageErrors;
 import io.serviceregistry.cli.command.federation.FederationCliCommand;
 import io.serviceregistry.cli.command.federation.FederationConnectCommand;
 import io.serviceregistry.cli.command.federation.FederationDisconnectCommand;
@@ -65,22 +67,17 @@ import io.serviceregistry.cli.command.lock.SessionCliCommand;
 import io.serviceregistry.cli.command.option.DurationConverter;
 import io.serviceregistry.cli.command.xds.XdsBootstrapCommand;
 import io.serviceregistry.cli.command.xds.XdsCommand;
-import io.serviceregistry.cli.outcome.CliErrorReport;
 import io.serviceregistry.cli.outcome.CliExitCode;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.RunLast;
 import picocli.CommandLine.ScopeType;
 
-/** The root command of {@code registryctl}. Registers the subcommands and turns their exceptions into messages and exit codes. */
+/** The root command of {@code registryctl}. Registers the subcommands. */
 @Command(
         name = "registryctl",
         scope = ScopeType.INHERIT,
@@ -90,186 +87,182 @@ import picocli.CommandLine.ScopeType;
         description = "Command-line client for the service registry. Also runs a local cluster.",
         exitCodeListHeading = "%nExit codes:%n")
 public final class RegistryCtl extends CommandGroup {
-    private static final char REPLACEMENT_CHARACTER = '\uFFFD';
-
     @Mixin
     private GlobalOptions options = new GlobalOptions();
 
     private RegistryCtl() {}
 
     /**
-     * Returns the command line, ready to execute {@code args}. Only the subcommand named in {@code args} is registered, because picocli
-     * takes longer to inspect all commands than most of them take to run. If {@code args} is empty, all subcommands are registered and any
+     * Returns the command line, ready to execute {@code args}. Only the subcommand named in {@code args} is constructed, because picocli
+     * takes longer to inspect all commands than most of them take to run. If {@code args} is empty, all subcommands are constructed and any
      * arguments can be executed.
      */
     public static CommandLine commandLine(ProcessContext context, String... args) {
         RegistryCtl root = new RegistryCtl();
         CliInvocationContext session = new CliInvocationContext(root.options, context);
-        CommandLine program = new CommandLine(root).setHelpFactory(MainHelp::new);
+        CommandLine program = new CommandLine(root).setHelpFactory(new HelpFactory());
         program.getCommandSpec().usageMessage().exitCodeList(CliExitCode.meanings());
-        LazySubcommand.neededFor(args, program, subcommands()).forEach(command -> command.addTo(program, session));
+        LazySubcommand.addNeeded(subcommands(), program, List.of(args), session);
+        CommandExecution execution = new CommandExecution(session);
         program.registerConverter(Duration.class, new DurationConverter())
+                .registerConverter(Path.class, new FileArgument())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false) // a tag or an argument of a COMMAND may start with @
-                .setExecutionStrategy(RegistryCtl::runIfValid)
-                .setParameterExceptionHandler(
-                        (thrown, given) -> session.fail(UsageErrors.report(thrown), thrown, wantsJson(given)))
-                .setExecutionExceptionHandler((thrown, commandLine, parsed) ->
-                        session.fail(CliErrorReport.of(thrown), thrown, session.isJson()));
+                .setExecutionStrategy(execution)
+                .setParameterExceptionHandler(execution)
+                .setExecutionExceptionHandler(execution);
         return program;
     }
 
     /** Returns all subcommands. Each also needs a {@link HelpTopic} and {@link HelpExamples}. */
     private static List<LazySubcommand> subcommands() {
         return List.of(
-                new LazySubcommand(
-                        new ClusterCommand(),
-                        new ClusterUpCommand(),
-                        new ClusterInitCommand(),
-                        new ClusterBootstrapCommand(),
-                        new ClusterStatusCommand(),
-                        new RollingRestartCommand(),
-                        new ChangeClusterPortsCommand(),
-                        new ClusterDownCommand(),
-                        new LocalNodeControlCommand.Kill(),
-                        new LocalNodeControlCommand.Pause(),
-                        new LocalNodeControlCommand.Resume(),
-                        new LocalNodeControlCommand.Start()),
-                new LazySubcommand(new RegisterCliCommand()),
-                new LazySubcommand(new RenewCliCommand()),
-                new LazySubcommand(new UpdateCliCommand()),
-                new LazySubcommand(new DeregisterCliCommand()),
-                new LazySubcommand(new ApplyCliCommand()),
-                new LazySubcommand(new ExportCliCommand()),
-                new LazySubcommand(new AgentCommand()),
-                new LazySubcommand(new KubernetesCliCommand()),
-                new LazySubcommand(new DiscoverCliCommand()),
-                new LazySubcommand(new WatchCliCommand()),
-                new LazySubcommand(new ConsumersCliCommand()),
-                new LazySubcommand(new TemplateCliCommand()),
-                new LazySubcommand(new XdsCommand(), new XdsBootstrapCommand()),
-                new LazySubcommand(new ListServicesCliCommand()),
-                new LazySubcommand(new ListNamespacesCliCommand()),
-                new LazySubcommand(new ShowInstanceCliCommand()),
-                new LazySubcommand(new LockCliCommand()),
-                new LazySubcommand(new ListLocksCliCommand()),
-                new LazySubcommand(
-                        new SessionCliCommand(), new SessionCliCommand.ListAll(), new SessionCliCommand.Close()),
-                new LazySubcommand(
-                        new KeyValueCliCommand(),
-                        new KeyValueCliCommand.Get(),
-                        new KeyValueCliCommand.Put(),
-                        new KeyValueCliCommand.Delete(),
-                        new KeyValueCliCommand.ListAll(),
-                        new KeyValueCliCommand.Watch(),
-                        new KeyValueCliCommand.Export(),
-                        new ImportKeysCommand()),
-                new LazySubcommand(new NodeStatusCommand()),
-                new LazySubcommand(
-                        new StatusOverrideCliCommand(),
-                        new StatusOverrideCliCommand.Set(),
-                        new StatusOverrideCliCommand.Clear(),
-                        new StatusOverrideCliCommand.ListAll()),
-                new LazySubcommand(new DrainCliCommand()),
-                new LazySubcommand(new DrainCliCommand.Undrain()),
-                new LazySubcommand(
-                        new WeightCliCommand(),
-                        new WeightCliCommand.SetWeight(),
-                        new WeightCliCommand.Clear(),
-                        new WeightCliCommand.Show(),
-                        new WeightCliCommand.ListAll()),
-                new LazySubcommand(
-                        new QuotaCliCommand(),
-                        new QuotaCliCommand.SetQuota(),
-                        new QuotaCliCommand.Clear(),
-                        new QuotaCliCommand.ListAll()),
-                new LazySubcommand(new LossesCliCommand()),
-                new LazySubcommand(
-                        new SelfPreservationCliCommand(),
-                        new SelfPreservationCliCommand.ListAll(),
-                        new SelfPreservationCliCommand.Extend(),
-                        new SelfPreservationCliCommand.Release()),
-                new LazySubcommand(
-                        new MembersCliCommand(),
-                        new MembersCliCommand.ListAll(),
-                        new MembersCliCommand.Add(),
-                        new MembersCliCommand.Replace(),
-                        new MembersCliCommand.Remove()),
-                new LazySubcommand(
-                        new FederationCliCommand(),
-                        new FederationInviteCommand(),
-                        new FederationConnectCommand(),
-                        new FederationDisconnectCommand(),
-                        new FederationStatusCommand()),
-                new LazySubcommand(
-                        new BackupCliCommand(),
-                        new BackupCliCommand.Save(),
-                        new BackupCliCommand.Verify(),
-                        new BackupCliCommand.Inspect(),
-                        new ImportBackupCommand(),
-                        new BackupCliCommand.Salvage(),
-                        new BackupCliCommand.Recover(),
-                        new ResumeLocksCommand(),
-                        new BackupCliCommand.Restore()),
-                new LazySubcommand(
-                        new CertsCommand(),
-                        new CertsCommand.Init(),
-                        new CertsCommand.Add(),
-                        new CertsCommand.ForReplicas(),
-                        new CertsCommand.Client(),
-                        new CertsCommand.RenewAll(),
-                        new CertsCommand.RotateCa()),
-                new LazySubcommand(
-                        new TokenCliCommand(),
-                        new TokenCliCommand.New(),
-                        new TokenCliCommand.Create(),
-                        new TokenCliCommand.ListAll(),
-                        new TokenCliCommand.Revoke()),
-                new LazySubcommand(
-                        new GrantCliCommand(),
-                        new GrantCliCommand.Set(),
-                        new GrantCliCommand.ListAll(),
-                        new GrantCliCommand.Revoke()),
-                new LazySubcommand(
-                        new AccessControlCliCommand(),
-                        new AccessControlCliCommand.Check(),
-                        new AccessControlCliCommand.Close(),
-                        new AccessControlCliCommand.Open()),
-                new LazySubcommand(new LoginCommand()),
-                new LazySubcommand(new LogoutCommand()),
-                new LazySubcommand(new WhoAmICommand()),
-                new LazySubcommand(new HistoryCliCommand()),
-                new LazySubcommand(new DebugCommand()),
-                new LazySubcommand(new TransferLeadershipCommand()),
-                new LazySubcommand(new UpgradeCliCommand(), new UpgradeCliCommand.Finalize()),
-                new LazySubcommand(new ChaosCommand()),
-                new LazySubcommand(new VersionCliCommand()),
-                new LazySubcommand(new ShellCompletionCommand()),
-                new LazySubcommand(new HelpCommand()));
+                command(
+                        "cluster",
+                        ClusterCommand.class,
+                        ClusterUpCommand.class,
+                        ClusterInitCommand.class,
+                        ClusterBootstrapCommand.class,
+                        ClusterStatusCommand.class,
+                        RollingRestartCommand.class,
+                        ChangeClusterPortsCommand.class,
+                        ClusterDownCommand.class,
+                        LocalNodeControlCommand.Kill.class,
+                        LocalNodeControlCommand.Pause.class,
+                        LocalNodeControlCommand.Resume.class,
+                        LocalNodeControlCommand.Start.class),
+                command("register", RegisterCliCommand.class),
+                command("renew", RenewCliCommand.class),
+                command("update", UpdateCliCommand.class),
+                command("deregister", DeregisterCliCommand.class),
+                command("apply", ApplyCliCommand.class),
+                command("export", ExportCliCommand.class),
+                command("agent", AgentCommand.class),
+                command("kubernetes", KubernetesCliCommand.class),
+                command("discover", DiscoverCliCommand.class),
+                command("watch", WatchCliCommand.class),
+                command("consumers", ConsumersCliCommand.class),
+                command("template", TemplateCliCommand.class),
+                command("xds", XdsCommand.class, XdsBootstrapCommand.class),
+                command("services", ListServicesCliCommand.class),
+                command("namespaces", ListNamespacesCliCommand.class, DeleteNamespaceCommand.class),
+                command("instance", ShowInstanceCliCommand.class),
+                command("lock", LockCliCommand.class),
+                command("locks", ListLocksCliCommand.class),
+                command(
+                        "session",
+                        SessionCliCommand.class,
+                        SessionCliCommand.ListAll.class,
+                        SessionCliCommand.Close.class),
+                command(
+                        "kv",
+                        KeyValueCliCommand.class,
+                        KeyValueCliCommand.Get.class,
+                        KeyValueCliCommand.Put.class,
+                        KeyValueCliCommand.Delete.class,
+                        KeyValueCliCommand.ListAll.class,
+                        KeyValueCliCommand.Watch.class,
+                        KeyValueCliCommand.Export.class,
+                        ImportKeysCommand.class),
+                command("status", NodeStatusCommand.class),
+                command(
+                        "override",
+                        StatusOverrideCliCommand.class,
+                        StatusOverrideCliCommand.Set.class,
+                        StatusOverrideCliCommand.Clear.class,
+                        StatusOverrideCliCommand.ListAll.class),
+                command("drain", DrainCliCommand.class),
+                command("undrain", DrainCliCommand.Undrain.class),
+                command(
+                        "weight",
+                        WeightCliCommand.class,
+                        WeightCliCommand.SetWeight.class,
+                        WeightCliCommand.Clear.class,
+                        WeightCliCommand.Show.class,
+                        WeightCliCommand.ListAll.class),
+                command(
+                        "quota",
+                        QuotaCliCommand.class,
+                        QuotaCliCommand.SetQuota.class,
+                        QuotaCliCommand.Clear.class,
+                        QuotaCliCommand.ListAll.class),
+                command("losses", LossesCliCommand.class),
+                command(
+                        "hold",
+                        SelfPreservationCliCommand.class,
+                        SelfPreservationCliCommand.ListAll.class,
+                        SelfPreservationCliCommand.Extend.class,
+                        SelfPreservationCliCommand.Release.class),
+                command(
+                        "members",
+                        MembersCliCommand.class,
+                        MembersCliCommand.ListAll.class,
+                        MembersCliCommand.Add.class,
+                        MembersCliCommand.Replace.class,
+                        MembersCliCommand.Remove.class),
+                command(
+                        "federation",
+                        FederationCliCommand.class,
+                        FederationInviteCommand.class,
+                        FederationConnectCommand.class,
+                        FederationDisconnectCommand.class,
+                        FederationStatusCommand.class),
+                command(
+                        "backup",
+                        BackupCliCommand.class,
+                        BackupCliCommand.Save.class,
+                        BackupCliCommand.Verify.class,
+                        BackupCliCommand.Inspect.class,
+                        ImportBackupCommand.class,
+                        BackupCliCommand.Salvage.class,
+                        BackupCliCommand.Recover.class,
+                        ResumeLocksCommand.class,
+                        BackupCliCommand.Restore.class),
+                command(
+                        "certs",
+                        CertsCommand.class,
+                        CertsCommand.Init.class,
+                        CertsCommand.Add.class,
+                        CertsCommand.ForReplicas.class,
+                        CertsCommand.Client.class,
+                        CertsCommand.RenewAll.class,
+                        CertsCommand.RotateCa.class),
+                command(
+                        "token",
+                        TokenCliCommand.class,
+                        TokenCliCommand.New.class,
+                        TokenCliCommand.Create.class,
+                        TokenCliCommand.Rotate.class,
+                        TokenCliCommand.ListAll.class,
+                        TokenCliCommand.Revoke.class),
+                command(
+                        "grant",
+                        GrantCliCommand.class,
+                        GrantCliCommand.Set.class,
+                        GrantCliCommand.ListAll.class,
+                        GrantCliCommand.Revoke.class),
+                command(
+                        "access",
+                        AccessControlCliCommand.class,
+                        AccessControlCliCommand.Check.class,
+                        AccessControlCliCommand.Close.class,
+                        AccessControlCliCommand.Open.class),
+                command("login", LoginCommand.class),
+                command("logout", LogoutCommand.class),
+                command("whoami", WhoAmICommand.class),
+                command("history", HistoryCliCommand.class),
+                command("top", TopCommand.class),
+                command("debug", DebugCommand.class),
+                command("transfer-leadership", TransferLeadershipCommand.class),
+                command("upgrade", UpgradeCliCommand.class, UpgradeCliCommand.Finalize.class),
+                command("chaos", ChaosCommand.class),
+                command("version", VersionCliCommand.class),
+                command("completion", ShellCompletionCommand.class),
+                command("help", HelpCommand.class));
     }
 
-    /**
-     * Runs the command unless an argument contains U+FFFD, the JVM's substitute for invalid UTF-8, which must not end up in the registry or
-     * in a file name, or an argument was mistaken for a request for help.
-     */
-    private static int runIfValid(ParseResult parsed) {
-        for (String argument : parsed.originalArgs()) {
-            if (argument.indexOf(REPLACEMENT_CHARACTER) >= 0) {
-                throw new ParameterException(
-                        parsed.asCommandLineList().get(0),
-                        "'" + argument + "' is not UTF-8, or the locale C.UTF-8 is not installed");
-            }
-        }
-        UsageErrors.rejectAccidentalHelp(parsed);
-        return new RunLast().execute(parsed);
-    }
-
-    /** Returns whether the raw arguments request JSON output. Used if parsing fails, when the parsed options are not available. */
-    private static boolean wantsJson(String[] args) {
-        List<String> given = Arrays.asList(args);
-        int end = given.contains("--") ? given.indexOf("--") : given.size();
-        String joined = String.join(" ", given.subList(0, end)).toLowerCase(Locale.ROOT);
-        return (' ' + joined + ' ').matches(".* (-o ?=?|--output[ =])json .*");
+    private static LazySubcommand command(String name, Class<?> type, Class<?>... children) {
+        return new LazySubcommand(name, type, List.of(children));
     }
 
     /** Provides the output of {@code --version}. */

@@ -12,13 +12,14 @@ import picocli.CommandLine.Command;
             "Show the version and the commit of registryctl.",
             "Works offline. 'status' shows those of the nodes."
         })
-final class VersionCliCommand extends CliCommand {
+public final class VersionCliCommand extends CliCommand {
     @Override
     protected void execute() {
         session.print(WriteResultJson.empty().put("version", version()), line());
     }
 
-    static String line() {
+    /** Returns the output of this command and of {@code --version}. */
+    public static String line() {
         return "registryctl " + version();
     }
 

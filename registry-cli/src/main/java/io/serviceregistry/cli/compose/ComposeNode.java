@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.compose;
 
-import io.serviceregistry.client.ReadReplica;
+import io.serviceregistry.internal.ReplicaIdSyntax;
 
 /**
  * A registry node that runs in a Docker Compose container.
@@ -12,6 +12,6 @@ import io.serviceregistry.client.ReadReplica;
 public record ComposeNode(String id, String service, String container) {
     /** Returns true for a read replica of the registry. This is unrelated to the replicas of a Compose service. */
     public boolean isReadReplica() {
-        return id.startsWith(ReadReplica.ID_PREFIX);
+        return id.startsWith(ReplicaIdSyntax.PREFIX);
     }
 }

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.compose;
 
-import io.serviceregistry.client.ReadReplica;
+import io.serviceregistry.internal.ReplicaIdSyntax;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -66,7 +66,7 @@ public final class ComposeProject {
         List<String> lines = docker.runChecked("inspect", "--format", INSPECT_FORMAT, container)
                 .lines()
                 .toList();
-        String prefix = lines.stream().anyMatch(READ_REPLICA::equalsIgnoreCase) ? ReadReplica.ID_PREFIX : "";
+        String prefix = lines.stream().anyMatch(READ_REPLICA::equalsIgnoreCase) ? ReplicaIdSyntax.PREFIX : "";
         return lines.stream()
                 .skip(1)
                 .filter(line -> line.startsWith(NODE_ID))

@@ -61,7 +61,8 @@ final class CheckDefinitionReader {
                 check.find("name").map(this::givenName).orElseGet(() -> unusedName(kind)),
                 checkKind,
                 checkKind instanceof CheckKind.Ttl ? DEFAULT : schedule(check),
-                check.find("initial").map(YamlValue::status).orElse(CheckStatus.CRITICAL));
+                check.find("initial").map(YamlValue::status).orElse(CheckStatus.CRITICAL),
+                DefinedTags.read(check));
         check.rejectUnknownKeys();
         return definition;
     }

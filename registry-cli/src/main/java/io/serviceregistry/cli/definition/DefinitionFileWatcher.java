@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.definition;
 
-import io.serviceregistry.cli.text.UserTextFileReader;
+import io.serviceregistry.internal.file.TextFileReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -32,6 +32,7 @@ public final class DefinitionFileWatcher {
     private record Content(String text, @Nullable String failure) {}
 
     private final Path root;
+    private final String namespace;
     private final Map<Path, Content> loaded = new HashMap<>();
     /** The last valid definitions of each file, in the order of first loading. If two files define an instance, the earlier one wins. */
     private final Map<Path, List<InstanceDefinition>> lastValid = new LinkedHashMap<>();
@@ -41,8 +42,9 @@ public final class DefinitionFileWatcher {
     private Map<Path, Content> lastRead;
     private List<Path> skipped = List.of();
 
-    /** Loads the definitions from a file or folder. */
-    public DefinitionFileWatcher(Path root) {
+    /** Loads the definitions from a file or folder. Those that name no namespace get the given one. */
+    public DefinitionFileWatcher(Path root, String namespace) {
+        this.namespace = namespace;
         this.root = root;
         lastRead = contents();
         lastRead.forEach(this::load);
@@ -98,7 +100,7 @@ public final class DefinitionFileWatcher {
         }
         try {
             DefinitionLinter found = new DefinitionLinter();
-            lastValid.put(file, DefinitionReader.ofFile(file, content.text(), found));
+            lastValid.put(file, DefinitionReader.ofFile(file, content.text(), namespace, found));
             linters.put(file, found);
         } catch (DefinitionException e) {
             errors.put(file, e.getMessage());
@@ -128,7 +130,7 @@ public final class DefinitionFileWatcher {
         try {
             // Opening a named pipe would block forever.
             return Files.isRegularFile(file)
-                    ? new Content(UserTextFileReader.read(file), null)
+                    ? new Content(TextFileReader.read(file), null)
                     : new Content("", "is not a regular file");
         } catch (IOException e) {
             return unreadable(e);

@@ -21,6 +21,7 @@ public final class DefinitionLinter {
     private static final Pattern VARIABLE = Pattern.compile(VARIABLE_FORMS);
     private static final Pattern VARIABLE_AS_WORD = Pattern.compile("(?<!\\S)(?:" + VARIABLE_FORMS + ")(?!\\S)");
     private static final Pattern LOWER_CASE_VARIABLE = Pattern.compile("\\$[a-z]");
+    private static final Pattern CRITICAL_EXIT = Pattern.compile("\\bexit +[2-9]");
     private static final String INVISIBLE = "\u00A0\u200B\u202F\uFEFF";
     private static final String NOT_EXPANDED =
             ": a variable, which is used as written (expected: the value itself; nothing is expanded)";
@@ -47,6 +48,21 @@ public final class DefinitionLinter {
 
     public List<String> warnings() {
         return warnings;
+    }
+
+    /**
+     * Returns a warning for each health check whose command does not visibly exit with a critical code. Most programs fail with 1, but
+     * plugins for Nagios mean a warning by it, so only {@code --validate} reports this.
+     */
+    public static List<String> exitCodeWarnings(InstanceDefinition instance) {
+        return instance.checks().stream()
+                .filter(CheckDefinition::decidesHealth)
+                .filter(check -> check.kind() instanceof CheckKind.Command command
+                        && command.arguments().stream().noneMatch(CRITICAL_EXIT.asPredicate()))
+                .map(check -> instance.location() + ": check " + check.name()
+                        + ": exit code 1 is a warning, and the instance still gets calls"
+                        + " (if the command fails with 1, write it as one string that ends with || exit 2)")
+                .toList();
     }
 
     /** Reports a non-standard YAML tag such as {@code !env}, which the agent does not interpret. */

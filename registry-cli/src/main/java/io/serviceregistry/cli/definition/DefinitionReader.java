@@ -16,14 +16,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Parses instance definitions. Validates them against the registry's limits offline, so that each error has a line number. */
@@ -41,15 +39,15 @@ public final class DefinitionReader {
     private static final int MAX_ENDPOINTS = 16;
     private static final int MAX_CHECKS = 16;
     static final int MAX_LABELS = 64; // for tags and for metadata entries
-    private static final int MAX_LABEL = 128;
+    static final int MAX_LABEL = 128;
     static final int MAX_METADATA_BYTES = 8_192;
     private static final int MAX_WEIGHT = 1_000_000;
     private static final Pattern NAMED = Pattern.compile("([A-Za-z0-9._-]{1,64})=(.+)");
 
     private DefinitionReader() {}
 
-    /** Parses all definitions of a file. Only definitions from files may contain command checks. */
-    static List<InstanceDefinition> ofFile(Path file, String text, DefinitionLinter linter) {
+    /** Parses all definitions of a file. Only definitions from files may contain command checks. {@code namespace} is the default. */
+    static List<InstanceDefinition> ofFile(Path file, String text, String namespace, DefinitionLinter linter) {
         YamlMapping root = new YamlMapping(YamlOrJsonParser.ofFile(file, text, linter));
         rejectConsulFormat(root);
         List<YamlValue> services = root.find("services")
@@ -59,7 +57,7 @@ public final class DefinitionReader {
         Map<InstanceKey, InstanceDefinition> all = new LinkedHashMap<>();
         for (YamlValue service : services) {
             InstanceDefinition definition =
-                    read(service, null, file.toAbsolutePath().getParent());
+                    read(service, null, namespace, file.toAbsolutePath().getParent());
             InstanceDefinition first = all.putIfAbsent(definition.key(), definition);
             if (first != null) {
                 throw duplicateError(first, definition);
@@ -94,7 +92,7 @@ public final class DefinitionReader {
      * @param key the instance key, or null to read it from the entry
      */
     public static InstanceDefinition ofEntry(YamlValue entry, @Nullable InstanceKey key) {
-        return read(entry, key, null);
+        return read(entry, key, InstanceKey.DEFAULT_NAMESPACE, null);
     }
 
     /** Returns an instance key, validated against the registry's naming rules. */
@@ -109,16 +107,15 @@ public final class DefinitionReader {
                 second.key() + " is already defined by " + first.location() + " (expected: a unique id)");
     }
 
-    private static InstanceDefinition read(YamlValue entry, @Nullable InstanceKey key, @Nullable Path folder) {
+    private static InstanceDefinition read(
+            YamlValue entry, @Nullable InstanceKey key, String namespace, @Nullable Path folder) {
         YamlMapping section = new YamlMapping(entry);
         List<Endpoint> endpoints = endpoints(section.list("endpoint", MAX_ENDPOINTS));
         InstanceSpec spec = new InstanceSpec(
-                key == null ? keyOf(section, endpoints, entry.location()) : key,
+                key == null ? keyOf(section, namespace, endpoints, entry.location()) : key,
                 endpoints,
                 section.find("metadata").map(DefinitionReader::metadata).orElse(Map.of()),
-                section.list("tag", MAX_LABELS).stream()
-                        .map(tag -> tag.printableAscii(MAX_LABEL))
-                        .collect(Collectors.toCollection(LinkedHashSet::new)),
+                Set.of(),
                 section.find("zone").map(zone -> zone.name(MAX_SHORT_NAME)).orElse(""),
                 section.find("weight")
                         .map(weight -> weight.number(1, MAX_WEIGHT))
@@ -126,23 +123,26 @@ public final class DefinitionReader {
                 ReportedStatus.UP,
                 List.of(),
                 lease(section));
+        DefinedTags tags = DefinedTags.read(section);
         List<YamlValue> checks = section.list("check", MAX_CHECKS);
         section.rejectUnknownKeys();
-        return new InstanceDefinition(
-                spec,
+        InstanceDefinition definition = new InstanceDefinition(
+                tags.applyTo(spec),
                 checks.stream()
                         .map(new CheckDefinitionReader(spec, folder)::read)
                         .toList(),
                 entry.location());
+        definition.allTags().requireWithinLimits(entry);
+        return definition;
     }
 
-    private static InstanceKey keyOf(YamlMapping section, List<Endpoint> endpoints, String location) {
+    private static InstanceKey keyOf(YamlMapping section, String namespace, List<Endpoint> endpoints, String location) {
         Optional<YamlValue> address = endpoints.stream()
                 .findFirst()
                 .flatMap(first -> EndpointUri.read(first.uri()))
                 .map(uri -> YamlValue.of(location, "id", NetUtil.toSocketAddressString(uri.host(), uri.port())));
         return key(
-                section.find("namespace").orElse(YamlValue.of(location, "namespace", InstanceKey.DEFAULT_NAMESPACE)),
+                section.find("namespace").orElse(YamlValue.of(location, "namespace", namespace)),
                 section.required("service"),
                 section.find("id").or(() -> address).orElseGet(() -> section.required("id")));
     }

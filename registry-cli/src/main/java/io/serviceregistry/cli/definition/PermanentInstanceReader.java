@@ -45,6 +45,9 @@ public final class PermanentInstanceReader {
         int bytes = 0;
         for (CheckDefinition check : definition.checks()) {
             YamlValue source = sources.get(checks.size());
+            if (!check.decidesHealth()) {
+                throw source.invalid("a check without tags: only an agent lets a tag follow a check");
+            }
             Probe probe = probe(check, definition.spec(), source);
             bytes += textBytes(probe);
             if (bytes > ProbeSyntax.MAX_BYTES) {

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import io.serviceregistry.cli.text.SecretRedactor;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,10 +14,8 @@ import java.util.Locale;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
 
-/** Parses YAML or JSON into {@link YamlValue}s. Uses the streaming parser, as Jackson's tree drops line numbers and turns 1.10 into 1.1. */
+/** Parses YAML or JSON into {@link YamlValue}s. JSON uses the streaming parser, as Jackson's tree drops line numbers and turns 1.10 into 1.1. */
 public final class YamlOrJsonParser {
     private static final int MAX_DEPTH = 16; // the format needs six levels
     /** Maximum number of tokens in a file. The densest real definitions of the maximum size have about half as many. */
@@ -27,92 +24,112 @@ public final class YamlOrJsonParser {
     /** Maximum number of tokens in a request, which defines one instance. */
     static final int MAX_REQUEST_TOKENS = 32_768;
 
-    private static final JsonFactory REQUEST = limited(new JsonFactory(), MAX_REQUEST_TOKENS);
-    private static final JsonFactory JSON = limited(new JsonFactory(), MAX_FILE_TOKENS);
-    private static final JsonFactory YAML = limited(new YamlEventParser.Factory(), MAX_FILE_TOKENS);
+    static final String TOO_MANY_VALUES = "too many values (expected: at most %s names, values and brackets)";
 
-    private final JsonParser parser;
-    private final IntFunction<String> lineLocation;
-    private final DefinitionLinter linter;
+    private static final JsonFactory REQUEST = limitedJson(MAX_REQUEST_TOKENS);
+    private static final JsonFactory FILE = limitedJson(MAX_FILE_TOKENS);
 
-    /** Null if the text must be a single document without references. */
-    private final @Nullable YamlAnchors anchors;
+    /** Formats the locations in a file. The values of one line share their location, which is larger than most values. */
+    private static final class LineLocations implements IntFunction<String> {
+        private final String file;
+        private String lastLocation = "";
+        private int lastLine = Integer.MIN_VALUE;
 
-    /** The values of one line share their location, which is larger than most values. */
-    private String lastLocation = "";
+        LineLocations(String file) {
+            this.file = file;
+        }
 
-    private int lastLine = Integer.MIN_VALUE;
-
-    private YamlOrJsonParser(
-            JsonParser parser,
-            IntFunction<String> lineLocation,
-            DefinitionLinter linter,
-            @Nullable YamlAnchors anchors) {
-        this.anchors = anchors;
-        this.linter = linter;
-        this.parser = parser;
-        this.lineLocation = lineLocation;
+        @Override
+        public String apply(int line) {
+            if (line != lastLine) {
+                lastLine = line;
+                lastLocation = file + ":" + line;
+            }
+            return lastLocation;
+        }
     }
+
+    private YamlOrJsonParser() {}
 
     /** Parses JSON that does not come from a file, such as a request body. */
     public static YamlValue json(String location, String text) {
-        return read(REQUEST, text, line -> location, new DefinitionLinter(), null)
-                .get(0);
+        return single(readJson(REQUEST, text, line -> location), location);
     }
 
     /** Parses the JSON text of a file, whatever its name. */
     public static YamlValue json(Path file, String text) {
-        return read(JSON, text, line -> file + ":" + line, new DefinitionLinter(), null)
-                .get(0);
+        return single(readJson(FILE, text, new LineLocations(file.toString())), file + ":1");
     }
 
-    /** Parses a definition file. A .json file needs the JSON parser, because the YAML parser rejects indentation with tabs. */
+    /** Parses a definition file, which has one document. */
     public static YamlValue ofFile(Path file, String text, DefinitionLinter linter) {
-        return read(formatOf(file), text, line -> file + ":" + line, linter, null)
-                .get(0);
+        return single(documents(file, text, linter, new YamlReferences()), file + ":1");
     }
 
-    /** Parses a file that may have several documents and references. Omits empty documents, and fails if there is no other. */
-    public static List<YamlValue> documents(Path file, String text, DefinitionLinter linter, YamlAnchors anchors) {
-        return read(formatOf(file), text, line -> file + ":" + line, linter, anchors);
+    /**
+     * Parses a file that may have several documents. Omits empty documents, and fails if there is no other. A .json file needs the JSON
+     * parser, because the YAML parser rejects indentation with tabs.
+     */
+    public static List<YamlValue> documents(
+            Path file, String text, DefinitionLinter linter, YamlReferences references) {
+        List<YamlValue> roots = file.toString().toLowerCase(Locale.ROOT).endsWith(".json")
+                ? readJson(FILE, text, new LineLocations(file.toString()))
+                : new YamlReader(new LineLocations(file.toString()), linter, references).read(text);
+        return withContent(roots, file + ":1");
     }
 
     /** Like {@link #documents}, for a stream, whose name does not reveal its format. */
-    public static List<YamlValue> stream(String name, String text, DefinitionLinter linter, YamlAnchors anchors) {
+    public static List<YamlValue> stream(String name, String text, DefinitionLinter linter, YamlReferences references) {
+        List<YamlValue> roots;
         try {
-            return read(JSON, text, line -> name + ":" + line, linter, anchors);
+            roots = readJson(FILE, text, new LineLocations(name));
         } catch (DefinitionException notJson) {
-            return read(YAML, text, line -> name + ":" + line, linter, anchors);
+            roots = new YamlReader(new LineLocations(name), linter, references).read(text);
         }
+        return withContent(roots, name + ":1");
     }
 
-    private static JsonFactory limited(JsonFactory format, int maxTokens) {
-        return format.setStreamReadConstraints(
-                StreamReadConstraints.builder().maxTokenCount(maxTokens).build());
-    }
-
-    private static JsonFactory formatOf(Path file) {
-        return file.toString().toLowerCase(Locale.ROOT).endsWith(".json") ? JSON : YAML;
-    }
-
-    private static List<YamlValue> read(
-            JsonFactory format,
-            String text,
-            IntFunction<String> lineLocation,
-            DefinitionLinter linter,
-            @Nullable YamlAnchors anchors) {
-        try (JsonParser parser = format.createParser(text)) {
-            return new YamlOrJsonParser(
-                            parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION), lineLocation, linter, anchors)
-                    .roots();
-        } catch (JsonProcessingException e) {
-            // Use SnakeYAML's error: Jackson reports the last valid token's location, and quotes lines that may contain
-            // secrets.
-            if (e.getCause() instanceof MarkedYAMLException yaml) {
-                throw new DefinitionException(
-                        lineLocation.apply(yaml.getProblemMark().getLine() + 1),
-                        yaml.getProblem() + invisibleCharacter(text));
+    private static YamlValue single(List<YamlValue> roots, String start) {
+        if (roots.isEmpty()) {
+            throw empty(start);
+        }
+        for (YamlValue other : roots.subList(1, roots.size())) {
+            if (!other.isNull()) {
+                throw new DefinitionException(other.location(), "a second document (expected: one)");
             }
+        }
+        return roots.get(0);
+    }
+
+    private static List<YamlValue> withContent(List<YamlValue> roots, String start) {
+        // A "---" without content yields null.
+        List<YamlValue> documents =
+                roots.stream().filter(root -> !root.isNull()).toList();
+        if (documents.isEmpty()) {
+            throw empty(start);
+        }
+        return documents;
+    }
+
+    private static DefinitionException empty(String location) {
+        return new DefinitionException(location, "is empty (expected: keys and values)");
+    }
+
+    private static JsonFactory limitedJson(int maxTokens) {
+        return new JsonFactory()
+                .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+                .setStreamReadConstraints(
+                        StreamReadConstraints.builder().maxTokenCount(maxTokens).build());
+    }
+
+    private static List<YamlValue> readJson(JsonFactory format, String text, IntFunction<String> lineLocation) {
+        try (JsonParser parser = format.createParser(text)) {
+            List<YamlValue> roots = new ArrayList<>();
+            while (parser.nextToken() != null) {
+                roots.add(jsonValue(parser, lineLocation, "document", 0));
+            }
+            return roots;
+        } catch (JsonProcessingException e) {
             int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();
             throw new DefinitionException(lineLocation.apply(line), syntaxError(e) + invisibleCharacter(text));
         } catch (IOException e) {
@@ -120,13 +137,36 @@ public final class YamlOrJsonParser {
         }
     }
 
+    /** Reads the value that starts at the current token. If that is a field name, the value has its name and line. */
+    private static YamlValue jsonValue(JsonParser parser, IntFunction<String> lineLocation, String parentKey, int depth)
+            throws IOException {
+        String location = lineLocation.apply(parser.currentTokenLocation().getLineNr());
+        checkDepth(location, depth);
+        String key = parentKey;
+        if (parser.hasToken(JsonToken.FIELD_NAME)) {
+            key = parser.currentName();
+            parser.nextToken();
+        }
+        JsonToken start = parser.currentToken();
+        if (start.isScalarValue()) {
+            YamlValue.Shape shape = start == JsonToken.VALUE_NULL ? YamlValue.Shape.NOTHING : YamlValue.Shape.TEXT;
+            return new YamlValue(location, key, shape, parser.getText(), List.of());
+        }
+        List<YamlValue> children = new ArrayList<>();
+        while (!parser.nextToken().isStructEnd()) {
+            children.add(jsonValue(parser, lineLocation, key, depth + 1));
+        }
+        return start == JsonToken.START_OBJECT
+                ? YamlValue.ofMapping(location, key, children)
+                : YamlValue.ofList(location, key, children);
+    }
+
     /** Returns the parser's error message without the offending token, which may be a secret, and without Jackson's configuration hints. */
     private static String syntaxError(JsonProcessingException e) {
         return SecretRedactor.message(e.getOriginalMessage())
-                .replaceFirst(
-                        "^Token count .*allowed \\((\\d+).*",
-                        "too many values (expected: at most $1 names, values and brackets)")
+                .replaceFirst("^Token count .*allowed \\((\\d+).*", TOO_MANY_VALUES.formatted("$1"))
                 .replaceFirst("(?s)^Unrecognized token '.*?':", "Text without quotes:")
+                .replaceFirst("\\[Source: [^;]*; line: (\\d+), column: (\\d+)]", "line $1, column $2")
                 .replaceFirst("(?s): enable `.*| \\(not recognized as one .*", "");
     }
 
@@ -147,97 +187,5 @@ public final class YamlOrJsonParser {
         if (depth > MAX_DEPTH) {
             throw new DefinitionException(location, "nested too deeply (expected: at most " + MAX_DEPTH + " levels)");
         }
-    }
-
-    private List<YamlValue> roots() throws IOException {
-        List<YamlValue> roots = new ArrayList<>();
-        while (parser.nextToken() != null) {
-            if (parser.hasToken(JsonToken.VALUE_NULL) && (anchors != null || !roots.isEmpty())) {
-                continue; // a "---" without content yields null
-            }
-            if (anchors != null) {
-                anchors.startDocument();
-            } else if (!roots.isEmpty()) {
-                throw new DefinitionException(location(), "a second document (expected: one)");
-            }
-            roots.add(value(location(), "document", 0));
-        }
-        if (roots.isEmpty()) {
-            throw new DefinitionException(lineLocation.apply(1), "is empty (expected: keys and values)");
-        }
-        return roots;
-    }
-
-    private YamlValue value(String location, String name, int depth) throws IOException {
-        checkDepth(location, depth);
-        if (!(parser instanceof YamlEventParser yaml) || yaml.findAnchor().isEmpty()) {
-            return content(location, name, depth);
-        }
-        String anchor = yaml.findAnchor().orElseThrow();
-        if (anchors == null) {
-            if (yaml.isCurrentAlias()) { // the parser would return the alias name
-                throw new DefinitionException(location, "*" + anchor + " is a reference (expected: the value itself)");
-            }
-            return content(location, name, depth);
-        }
-        if (yaml.isCurrentAlias()) {
-            return anchors.resolve(anchor, location, name, depth);
-        }
-        anchors.startValue(anchor);
-        YamlValue value = content(location, name, depth);
-        anchors.endValue(anchor, value);
-        return value;
-    }
-
-    private List<YamlValue> pairs(int depth) throws IOException {
-        List<YamlValue> own = new ArrayList<>();
-        YamlValue merged = null;
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            String keyLocation = location();
-            String key = parser.currentName();
-            boolean merges = anchors != null && parser instanceof YamlEventParser yaml && yaml.isMergeKey();
-            parser.nextToken();
-            YamlValue value = value(keyLocation, key, depth + 1);
-            if (merges && !value.isText()) {
-                merged = value;
-            } else {
-                own.add(value);
-            }
-        }
-        if (merged == null) {
-            return own;
-        }
-        if (depth == 0) { // one list of entries would silently replace another
-            throw merged.invalid("a merge key only below the top level");
-        }
-        return YamlAnchors.merge(own, merged);
-    }
-
-    private YamlValue content(String location, String name, int depth) throws IOException {
-        if (parser.hasToken(JsonToken.START_OBJECT)) {
-            return YamlValue.ofMapping(location, name, pairs(depth));
-        }
-        List<YamlValue> parts = new ArrayList<>();
-        if (parser.hasToken(JsonToken.START_ARRAY)) {
-            while (parser.nextToken() != JsonToken.END_ARRAY) {
-                parts.add(value(location(), name, depth + 1));
-            }
-            return new YamlValue(location, name, YamlValue.Shape.LIST, "", parts);
-        }
-        if (parser instanceof YAMLParser yaml && yaml.getTypeId() != null) {
-            linter.checkTag(location, name, yaml.getTypeId());
-        }
-        return parser.hasToken(JsonToken.VALUE_NULL)
-                ? new YamlValue(location, name, YamlValue.Shape.NOTHING, parser.getText(), parts)
-                : YamlValue.of(location, name, parser.getText());
-    }
-
-    private String location() {
-        int line = parser.currentTokenLocation().getLineNr();
-        if (line != lastLine) {
-            lastLine = line;
-            lastLocation = lineLocation.apply(line);
-        }
-        return lastLocation;
     }
 }

@@ -6,6 +6,7 @@ import io.serviceregistry.client.federation.MirrorStatus;
 import io.serviceregistry.client.federation.RemoteLink;
 import io.serviceregistry.client.federation.RemoteLinkStatus;
 import io.serviceregistry.client.federation.RemoteLinks;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -34,7 +35,11 @@ public record FederationReport(List<Link> links, Map<String, String> failedNodes
 
     /** Queries all members, as {@link MemberResponses#gather} does. */
     public static FederationReport gather(RegistryClient client, List<String> addresses) {
-        return of(MemberResponses.gather(client, addresses, client.async()::listRemotes, RemoteLinks::header));
+        return of(MemberResponses.gather(
+                AdminCalls.of(client),
+                addresses,
+                client.async()::listRemotes,
+                links -> links.header().nodeId()));
     }
 
     /** Combines the responses, of which there must be at least one. */

@@ -8,7 +8,7 @@ import io.serviceregistry.cli.certs.NodeSubjectAltNames;
 import io.serviceregistry.cli.io.StagedFiles;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
-import io.serviceregistry.client.Token;
+import io.serviceregistry.client.internal.admin.Token;
 import io.serviceregistry.internal.port.DefaultPorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.local;
 
-import io.serviceregistry.client.ReadReplica;
+import io.serviceregistry.internal.ReplicaIdSyntax;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -34,7 +34,7 @@ public record LocalNode(int number, int portOffset, boolean isReplica) {
 
     /** Returns the id under which the node appears in a status. */
     public String reportedId() {
-        return isReplica ? ReadReplica.ID_PREFIX + id() : id();
+        return isReplica ? ReplicaIdSyntax.PREFIX + id() : id();
     }
 
     public String grpcAddress() {

@@ -2,7 +2,7 @@ package io.serviceregistry.cli.local;
 
 import io.serviceregistry.cli.certs.CertsFolder;
 import io.serviceregistry.cli.io.StagedFiles;
-import io.serviceregistry.client.Token;
+import io.serviceregistry.client.internal.admin.Token;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

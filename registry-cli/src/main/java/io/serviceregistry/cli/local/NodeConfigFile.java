@@ -40,7 +40,7 @@ final class NodeConfigFile {
         }
         return Stream.of(OptionalNodeApi.values())
                 .map(api -> api.key() + ": {enabled: true, port: " + api.port(node) + "}\n")
-                .collect(Collectors.joining("", "", "kv: {enabled: true}\nxds: {enabled: true}\n"));
+                .collect(Collectors.joining("", "", "xds: {enabled: true}\n"));
     }
 
     /** Permits TLS without access control, unless the environment, which the nodes inherit, may take them beyond loopback. */

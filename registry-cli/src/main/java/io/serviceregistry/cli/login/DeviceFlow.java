@@ -1,15 +1,10 @@
 package io.serviceregistry.cli.login;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.cli.login.ProviderException.Kind;
 import io.serviceregistry.cli.time.CliClock;
 import java.net.URI;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -24,8 +19,6 @@ public final class DeviceFlow {
 
     /** Limits the wait if the provider states no lifetime for its code, or an implausible one. */
     private static final long MAX_WAIT_SECONDS = 3_600;
-
-    private static final int VERIFIER_BYTES = 32;
 
     private final IdentityProvider provider;
     private final CliClock clock;
@@ -56,7 +49,7 @@ public final class DeviceFlow {
             grant.put("device_code", deviceCode);
             return poll(grant, started);
         } catch (ProviderException e) {
-            throw withRemedy(e);
+            throw provider.withRemedy(e, "the device authorization grant");
         }
     }
 
@@ -65,12 +58,7 @@ public final class DeviceFlow {
      * that requires it in the browser. The verifier is then added to {@code grant}.
      */
     private JsonNode start(Map<String, String> grant) throws ProviderException, InterruptedException {
-        Map<String, String> form = new HashMap<>();
-        for (String parameter : provider.settings().parameters()) {
-            String[] parts = parameter.split("=", 2);
-            form.put(parts[0], parts.length == 2 ? parts[1] : "");
-        }
-        form.put("scope", String.join(" ", provider.settings().scopes()));
+        Map<String, String> form = provider.authorizationParameters();
         try {
             return provider.post(ENDPOINT, form);
         } catch (ProviderException e) {
@@ -78,12 +66,9 @@ public final class DeviceFlow {
                 throw e;
             }
         }
-        byte[] secret = new byte[VERIFIER_BYTES];
-        random.nextBytes(secret);
-        String verifier = base64Url(secret);
+        String verifier = Pkce.newSecret(random);
         grant.put("code_verifier", verifier);
-        form.put("code_challenge", base64Url(sha256(verifier)));
-        form.put("code_challenge_method", "S256");
+        form.putAll(Pkce.challenge(verifier));
         return provider.post(ENDPOINT, form);
     }
 
@@ -110,35 +95,6 @@ public final class DeviceFlow {
                 }
                 intervalSeconds += slowDown || e.kind() == Kind.UNAVAILABLE ? INTERVAL_SECONDS : 0;
             }
-        }
-    }
-
-    private ProviderException withRemedy(ProviderException failure) {
-        String client = provider.settings().clientId();
-        return switch (failure.error()) {
-            case "invalid_client", "unauthorized_client", "unsupported_grant_type" ->
-                failure.withRemedy(client + " must be a public client that allows the device authorization grant;"
-                        + " ui.oidc-cli-client-id selects another client");
-            case "invalid_scope" ->
-                failure.withRemedy("correct ui.oidc-scopes, or allow the scopes for the client " + client);
-            case "invalid_request", "invalid_target", "invalid_resource" ->
-                failure.withRemedy("check ui.oidc-parameters");
-            case "access_denied", "authorization_declined" ->
-                failure.withRemedy("the sign-in was declined, or the user is not assigned to the client " + client);
-            case "expired_token" -> failure.withRemedy("run the command again for a new code");
-            default -> failure;
-        };
-    }
-
-    private static String base64Url(byte[] bytes) {
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
-    }
-
-    private static byte[] sha256(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(US_ASCII));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK supports SHA-256
         }
     }
 }

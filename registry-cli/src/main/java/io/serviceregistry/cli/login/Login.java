@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.login;
 
-import io.serviceregistry.client.SignOnSettings;
+import io.serviceregistry.proto.v1.SignOnProvider;
 import java.nio.file.Path;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Login(
         LoginTarget target,
-        SignOnSettings.Provider provider,
+        SignOnProvider provider,
         @Nullable Path providerCa,
         Instant signedInAt,
         LoginTokens tokens) {

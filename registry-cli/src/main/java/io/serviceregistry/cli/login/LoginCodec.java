@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.serviceregistry.client.SignOnSettings;
+import io.serviceregistry.proto.v1.SignOnProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -24,9 +24,9 @@ final class LoginCodec {
                 .put("cluster_id", login.target().clusterId())
                 .put("founding_id", Long.toString(login.target().foundingId()))
                 .put("ca", login.target().trust())
-                .put("issuer", login.provider().issuer())
-                .put("audience", login.provider().audience())
-                .put("client_id", login.provider().clientId())
+                .put("issuer", login.provider().getIssuer())
+                .put("audience", login.provider().getAudience())
+                .put("client_id", login.provider().getClientId())
                 .put(
                         "provider_ca",
                         login.providerCa() == null ? "" : login.providerCa().toString())
@@ -37,6 +37,7 @@ final class LoginCodec {
                 .put("refresh_token", login.tokens().refreshToken())
                 .put("not_renewable_reason", login.tokens().notRenewableReason());
         login.target().addresses().forEach(json.putArray("addresses")::add);
+        login.provider().getScopesList().forEach(json.putArray("scopes")::add);
         return json.toPrettyString() + '\n';
     }
 
@@ -54,16 +55,18 @@ final class LoginCodec {
         if (!json.path("addresses").isArray()) {
             throw invalid("addresses");
         }
-        List<String> addresses = new ArrayList<>();
-        json.path("addresses").forEach(address -> addresses.add(address.asText()));
         return new Login(
                 new LoginTarget(
-                        addresses,
+                        texts(json, "addresses"),
                         text(json, "ca"),
                         text(json, "cluster_id"),
                         value(json, "founding_id", Long::valueOf)),
-                new SignOnSettings.Provider(
-                        text(json, "issuer"), text(json, "audience"), text(json, "client_id"), List.of(), List.of()),
+                SignOnProvider.newBuilder()
+                        .setIssuer(text(json, "issuer"))
+                        .setAudience(text(json, "audience"))
+                        .setClientId(text(json, "client_id"))
+                        .addAllScopes(texts(json, "scopes"))
+                        .build(),
                 text(json, "provider_ca").isEmpty() ? null : value(json, "provider_ca", Path::of),
                 value(json, "signed_in_at", Instant::parse),
                 new LoginTokens(
@@ -88,6 +91,13 @@ final class LoginCodec {
             throw invalid(key);
         }
         return value.asText();
+    }
+
+    /** Returns an empty list if the key is missing. */
+    private static List<String> texts(JsonNode json, String key) {
+        List<String> texts = new ArrayList<>();
+        json.path(key).forEach(each -> texts.add(each.asText()));
+        return texts;
     }
 
     private static IOException invalid(String key) {

@@ -3,10 +3,10 @@ package io.serviceregistry.cli.login;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.serviceregistry.cli.io.StagedFiles;
-import io.serviceregistry.cli.text.UserTextFileReader;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.cli.time.PollingDeadline;
 import io.serviceregistry.internal.file.FileMode;
+import io.serviceregistry.internal.file.TextFileReader;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -86,7 +86,7 @@ public record LoginFile(Path path) {
     /** Returns the login, or empty if it was deleted. */
     public Optional<Login> read() throws IOException {
         try {
-            return Optional.of(LoginCodec.decode(UserTextFileReader.read(path)));
+            return Optional.of(LoginCodec.decode(TextFileReader.read(path)));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }

@@ -110,6 +110,7 @@ public final class LoginRenewer {
             return; // the JVM is already exiting
         }
         try {
+            lock.write(login); // on a full disk, fails before the refresh token is spent
             LoginTokens renewed = refresh(provider, login.tokens());
             lock.write(login.withTokens(renewed));
             tokens = renewed;
@@ -130,7 +131,8 @@ public final class LoginRenewer {
         try {
             response = provider.refresh(old.refreshToken());
         } catch (ProviderException e) {
-            if (e.error().equals("invalid_grant") && e.kind() == Kind.REJECTED) {
+            // Dex and Entra ID report the end of a session with other codes. Those are retried while the JWT is valid.
+            if (e.kind() == Kind.REJECTED && (e.error().equals("invalid_grant") || old.isExpired(clock.now()))) {
                 return old.notRenewable(e.reason());
             }
             throw e;

@@ -27,6 +27,18 @@ public final class ProviderException extends Exception {
         this.error = error;
     }
 
+    /** Returns the exception for an error response of RFC 6749. It is {@code temporary} if its HTTP status says so. */
+    static ProviderException ofResponse(String error, String description, boolean temporary) {
+        // Entra ID appends lines with trace ids.
+        String firstLine = description.lines().findFirst().orElse("");
+        return new ProviderException(
+                temporary || error.equals("server_error") || error.equals("temporarily_unavailable")
+                        ? Kind.UNAVAILABLE
+                        : Kind.REJECTED,
+                error,
+                "the identity provider responded with " + error + (firstLine.isEmpty() ? "" : " (" + firstLine + ')'));
+    }
+
     public Kind kind() {
         return kind;
     }

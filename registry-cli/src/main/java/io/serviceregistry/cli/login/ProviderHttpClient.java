@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
-/** Exchanges JSON with an identity provider. It uses plaintext only on loopback, and follows no redirect, because requests carry secrets. */
+/** The HTTP client for an identity provider. Requests with secrets use plaintext only on loopback, and follow no redirect. */
 final class ProviderHttpClient {
     /** Far more than three tokens with hundreds of groups each. */
     static final int MAX_RESPONSE_BYTES = 1 << 20;
@@ -81,35 +81,52 @@ final class ProviderHttpClient {
     }
 
     JsonNode post(URI url, Map<String, String> form) throws ProviderException, InterruptedException {
-        String body = form.entrySet().stream()
+        return send(HttpRequest.newBuilder(url)
+                .header("content-type", "application/x-www-form-urlencoded")
+                .POST(HttpRequest.BodyPublishers.ofString(encode(form))));
+    }
+
+    /**
+     * Returns true if an authorization request gets a client error, or a redirect that reports an error. Follows the provider's redirect
+     * to itself if that repeats the request, as Dex's does. The target of any other redirect needs the cookies of a browser.
+     */
+    boolean rejectsSignIn(URI page) throws ProviderException, InterruptedException {
+        HttpResponse<Void> response = exchange(HttpRequest.newBuilder(page).build(), new ByteArrayOutputStream());
+        String location = locationOf(response);
+        String origin = page.getScheme() + "://" + page.getRawAuthority();
+        String next = location.startsWith("/") ? origin + location : location;
+        if (next.startsWith(origin + '/') && hasParameter(next, "redirect_uri") && !hasParameter(next, "error")) {
+            response =
+                    exchange(HttpRequest.newBuilder(secureUrl("redirect", next)).build(), new ByteArrayOutputStream());
+        }
+        return response.statusCode() / 100 == 4 || hasParameter(locationOf(response), "error");
+    }
+
+    private static String locationOf(HttpResponse<Void> response) {
+        return response.headers().firstValue("location").orElse("");
+    }
+
+    private static boolean hasParameter(String url, String name) {
+        return url.contains('?' + name + '=') || url.contains('&' + name + '=');
+    }
+
+    static String encode(Map<String, String> form) {
+        return form.entrySet().stream()
                 .map(field ->
                         URLEncoder.encode(field.getKey(), UTF_8) + '=' + URLEncoder.encode(field.getValue(), UTF_8))
                 .collect(Collectors.joining("&"));
-        return send(HttpRequest.newBuilder(url)
-                .header("content-type", "application/x-www-form-urlencoded")
-                .POST(HttpRequest.BodyPublishers.ofString(body)));
     }
 
     /** Returns the JSON of a successful response, or a missing node if its body is anything else. */
     private JsonNode send(HttpRequest.Builder builder) throws ProviderException, InterruptedException {
         HttpRequest request = builder.header("accept", "application/json").build();
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        int status = exchange(request, body);
+        int status = exchange(request, body).statusCode();
         JsonNode json = parse(body.toByteArray());
         boolean temporary = status >= 500 || status == 429;
         if (json.hasNonNull("error")) {
-            String error = json.get("error").asText();
-            // Entra ID appends lines with trace ids.
-            String description = json.path("error_description")
-                    .asText("")
-                    .lines()
-                    .findFirst()
-                    .orElse("");
-            throw new ProviderException(
-                    temporary ? Kind.UNAVAILABLE : Kind.REJECTED,
-                    error,
-                    "the identity provider responded with " + error
-                            + (description.isEmpty() ? "" : " (" + description + ')'));
+            throw ProviderException.ofResponse(
+                    json.get("error").asText(), json.path("error_description").asText(""), temporary);
         }
         if (status / 100 != 2) {
             throw new ProviderException(
@@ -119,8 +136,8 @@ final class ProviderHttpClient {
         return json;
     }
 
-    /** Returns the status. The timeout of the JDK's client would cover only the headers. */
-    private int exchange(HttpRequest request, ByteArrayOutputStream body)
+    /** Limits the size and the duration of the whole response. The timeout of the JDK's client would cover only the headers. */
+    private HttpResponse<Void> exchange(HttpRequest request, ByteArrayOutputStream body)
             throws ProviderException, InterruptedException {
         CompletableFuture<HttpResponse<Void>> response =
                 http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArrayConsumer(chunk -> {
@@ -130,7 +147,7 @@ final class ProviderHttpClient {
                     }
                 }));
         try {
-            return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS).statusCode();
+            return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw unreachable(request.uri(), "no response within " + timeout.toMillis() + " ms");
         } catch (ExecutionException e) {

@@ -3,7 +3,7 @@ package io.serviceregistry.cli.login;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.serviceregistry.cli.login.ProviderException.Kind;
-import io.serviceregistry.client.SignOnSettings;
+import io.serviceregistry.proto.v1.SignOnProvider;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -18,12 +18,12 @@ import java.util.stream.Stream;
 public final class TokenResponse {
     private static final String AUDIENCE_SETTING = "auth.jwt-audience, or the audience in auth.jwt-issuers";
 
-    private final SignOnSettings.Provider provider;
+    private final SignOnProvider provider;
     private final JsonNode json;
     private final String accessToken;
     private final String idToken;
 
-    TokenResponse(SignOnSettings.Provider provider, JsonNode json) {
+    TokenResponse(SignOnProvider provider, JsonNode json) {
         this.provider = provider;
         this.json = json;
         this.accessToken = json.path("access_token").asText("");
@@ -63,7 +63,7 @@ public final class TokenResponse {
         return isForNodes(accessToken)
                 ? Optional.empty()
                 : Optional.of("the ID token was sent, because the access token " + describe(accessToken)
-                        + "; add the claim to the ID token, or the audience " + provider.audience()
+                        + "; add the claim to the ID token, or the audience " + provider.getAudience()
                         + " to the access token");
     }
 
@@ -78,21 +78,21 @@ public final class TokenResponse {
 
     private boolean isForNodes(String token) {
         JsonNode claims = claimsOf(token);
-        return claims.path("iss").asText().equals(provider.issuer())
-                && audiences(claims).contains(provider.audience());
+        return claims.path("iss").asText().equals(provider.getIssuer())
+                && audiences(claims).contains(provider.getAudience());
     }
 
     private String describeMissingJwt() {
         return Stream.of(accessToken, idToken)
                 .map(TokenResponse::claimsOf)
-                .filter(claims -> audiences(claims).contains(provider.audience()))
+                .filter(claims -> audiences(claims).contains(provider.getAudience()))
                 .findFirst()
                 .map(claims -> "the identity provider issued a JWT with the iss '"
-                        + claims.path("iss").asText() + "', but the nodes expect " + provider.issuer() + " ("
+                        + claims.path("iss").asText() + "', but the nodes expect " + provider.getIssuer() + " ("
                         + IdentityProvider.ISSUER_SETTING + ')')
-                .orElseGet(() -> "the identity provider issued no JWT for the audience " + provider.audience() + " ("
+                .orElseGet(() -> "the identity provider issued no JWT for the audience " + provider.getAudience() + " ("
                         + AUDIENCE_SETTING + "): the access token " + describe(accessToken) + ", and the ID token "
-                        + describe(idToken) + "; add the audience to the client " + provider.clientId()
+                        + describe(idToken) + "; add the audience to the client " + provider.getClientId()
                         + ", in Keycloak with an audience mapper");
     }
 
@@ -102,7 +102,9 @@ public final class TokenResponse {
             return token.isEmpty() ? "is missing" : "is not a JWT";
         }
         String issuer = claims.path("iss").asText();
-        return issuer.equals(provider.issuer()) ? "has the aud " + audiences(claims) : "has the iss '" + issuer + "'";
+        return issuer.equals(provider.getIssuer())
+                ? "has the aud " + audiences(claims)
+                : "has the iss '" + issuer + "'";
     }
 
     private static List<String> audiences(JsonNode claims) {

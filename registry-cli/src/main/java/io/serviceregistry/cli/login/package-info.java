@@ -1,4 +1,4 @@
-/** Signs a person in at an OpenID Connect provider with the device flow, and stores and renews the tokens. */
+/** Signs a person in at an OpenID Connect provider, and stores and renews the tokens. */
 @NullMarked
 package io.serviceregistry.cli.login;
 

@@ -16,6 +16,9 @@ import java.net.URISyntaxException;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import javax.net.ssl.SSLException;
 
 /** Reads the catalog of a real Consul. Blocks, and throws a {@link CliException} if a request fails. */
 public final class ConsulCatalogReader {
@@ -25,20 +28,19 @@ public final class ConsulCatalogReader {
     private static final int TIMEOUT_MILLIS = 30_000;
 
     private final String url;
-    private final String token;
+    private final ConsulClientSettings settings;
 
-    /** Creates a reader. As in Consul's own commands, the URL's scheme is optional. An empty token is not sent. */
-    public ConsulCatalogReader(String url, String token) {
-        this.url = (url.contains("://") ? "" : "http://") + url.strip().replaceFirst("/+$", "");
-        this.token = token.strip();
+    /** Creates a reader. As in Consul's own commands, the URL's scheme is optional. */
+    public ConsulCatalogReader(String url, Function<String, Optional<String>> environment) throws IOException {
+        this.settings = new ConsulClientSettings(environment);
+        this.url = (url.contains("://") ? "" : settings.defaultScheme() + "://")
+                + url.strip().replaceFirst("/+$", "");
+
         if (!isServerUrl(this.url)) { // the error omits the URL, which may contain a token
             throw new CliException(
                     CliExitCode.USAGE,
                     "USAGE",
                     "--from-consul (expected: a URL such as http://127.0.0.1:8500; a token belongs in CONSUL_HTTP_TOKEN)");
-        }
-        if (!this.token.matches("[!-~]*")) {
-            throw new CliException(CliExitCode.USAGE, "USAGE", "CONSUL_HTTP_TOKEN (expected: one word of ASCII)");
         }
     }
 
@@ -51,13 +53,11 @@ public final class ConsulCatalogReader {
                 .toList();
     }
 
-    /** Returns the entries of {@code health/service}, without Connect proxies and the copies of a registry's bridge. */
+    /** Returns the entries of {@code health/service}. */
     public List<JsonNode> entries(String service) {
         return get("health/service/" + URLEncoder.encode(service, UTF_8).replace("+", "%20"))
                 .valueStream()
-                .filter(entry -> entry.at("/Service/Service").asText().equals(service) // Consul ignores case
-                        && entry.at("/Service/Kind").asText().isEmpty()
-                        && entry.at("/Node/Meta/registry-bridge").isMissingNode())
+                .filter(entry -> entry.at("/Service/Service").asText().equals(service)) // Consul ignores case
                 .toList();
     }
 
@@ -68,9 +68,7 @@ public final class ConsulCatalogReader {
             connection.setConnectTimeout(TIMEOUT_MILLIS);
             connection.setReadTimeout(TIMEOUT_MILLIS);
             connection.setInstanceFollowRedirects(false); // the token is for this server only
-            if (!token.isEmpty()) {
-                connection.setRequestProperty("X-Consul-Token", token);
-            }
+            settings.applyTo(connection);
             int status = connection.getResponseCode();
             if (status == HttpURLConnection.HTTP_FORBIDDEN) {
                 throw new CliException(
@@ -91,8 +89,17 @@ public final class ConsulCatalogReader {
             }
         } catch (JsonProcessingException e) {
             throw failure(path, "the response " + ConsulJson.describe(e));
+        } catch (SSLException e) {
+            throw failure(
+                    path,
+                    "the TLS handshake failed; check the scheme, CONSUL_CACERT, CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY");
         } catch (IOException e) {
-            throw failure(path, e.toString());
+            // The JDK has no exception type for a certificate with another name.
+            throw failure(
+                    path,
+                    String.valueOf(e.getMessage()).contains("hostname")
+                            ? "its certificate is for another name; set CONSUL_TLS_SERVER_NAME"
+                            : e.toString());
         }
     }
 

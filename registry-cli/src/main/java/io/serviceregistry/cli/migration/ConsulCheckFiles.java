@@ -6,7 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.text.ConsulJson;
-import io.serviceregistry.cli.text.UserTextFileReader;
+import io.serviceregistry.internal.file.InvalidTextException;
+import io.serviceregistry.internal.file.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ public final class ConsulCheckFiles {
 
     private void add(Path file) throws IOException {
         try {
-            JsonNode saved = ConsulJson.READER.readTree(UserTextFileReader.read(file));
+            JsonNode saved = ConsulJson.READER.readTree(TextFileReader.read(file));
             if (saved.path("ChkType") instanceof ObjectNode definition) {
                 definitions.put(
                         new CheckKey(
@@ -64,6 +65,8 @@ public final class ConsulCheckFiles {
                                 saved.at("/Check/CheckID").asText()),
                         definition);
             }
+        } catch (InvalidTextException e) {
+            throw new CliException(CliExitCode.USAGE, "INVALID_FILE", file + ": " + e.getMessage());
         } catch (JsonProcessingException e) { // its message could quote the token in the file
             throw new CliException(CliExitCode.USAGE, "INVALID_FILE", file + " " + ConsulJson.describe(e));
         }

@@ -3,7 +3,6 @@ package io.serviceregistry.cli.migration;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.serviceregistry.cli.agent.consul.config.AgentCheckDefinition;
 import io.serviceregistry.cli.agent.consul.config.ConsulFields;
 import java.util.List;
 import java.util.Map;
@@ -20,19 +19,15 @@ record ConsulCheckFinder(ConsulCheckFiles files) {
             "HTTP", Pattern.compile("HTTP (?<method>[A-Z]+) (?<target>https?://\\S+): [0-9]{3}"),
             "TCP", Pattern.compile("TCP connect (?<target>\\S+): Success"));
 
-    /** The fields that do not affect a probe, and that a registration may not have. */
-    private static final List<String> RUNTIME_FIELDS = List.of(
-            "ProxyHTTP", "ProxyGRPC", "IntervalDuration", "TimeoutDuration", "DeregisterCriticalServiceAfterDuration");
-
     /** A definition. If it is {@code partial}, only its target and method are known. */
-    record Found(AgentCheckDefinition definition, boolean partial) {}
+    record Found(ConsulFields definition, boolean partial) {}
 
-    /** Returns the definition of an element of {@code Checks}, or throws a {@code DefinitionException} if the agent could not run it. */
+    /** Returns the definition of an element of {@code Checks}. */
     Optional<Found> find(String node, JsonNode check) {
         return files.find(node, check.path("CheckID").asText())
                 .or(() -> findInCatalog(check))
-                .map(fields -> new Found(read(fields, check), false))
-                .or(() -> findInOutput(check).map(fields -> new Found(read(fields, check), true)));
+                .map(fields -> new Found(read(fields), false))
+                .or(() -> findInOutput(check).map(fields -> new Found(read(fields), true)));
     }
 
     /** Returns the {@code Definition} of a check if it has a target. */
@@ -61,12 +56,11 @@ record ConsulCheckFinder(ConsulCheckFiles files) {
         return Optional.empty();
     }
 
-    private static AgentCheckDefinition read(ObjectNode given, JsonNode check) {
-        ObjectNode fields = given.deepCopy().remove(RUNTIME_FIELDS);
+    private static ConsulFields read(ObjectNode given) {
+        ObjectNode fields = given.deepCopy();
         if (fields.path("Interval").asText("").matches("|0s?")) {
             fields.put("Interval", DEFAULT_INTERVAL);
         }
-        String id = check.path("CheckID").asText();
-        return AgentCheckDefinition.read(ConsulFields.ofRequest(fields.toString()), id, id, "");
+        return ConsulFields.ofRequest(fields.toString());
     }
 }

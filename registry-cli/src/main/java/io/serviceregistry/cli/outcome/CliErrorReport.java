@@ -11,6 +11,7 @@ import io.serviceregistry.cli.text.SecretRedactor;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.internal.ErrorCode;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
@@ -84,63 +85,31 @@ public record CliErrorReport(CliExitCode exitCode, String reason, String message
         if (failure.outcome() == Outcome.INDETERMINATE) {
             return CliExitCode.INDETERMINATE;
         }
-        ErrorReason reason = failure.reason();
-        return switch (reason) {
-            case INVALID_FIELD, INVALID_PAGE_TOKEN, REVISION_IN_FUTURE, PROBE_REFUSED, VALUE_TOO_LARGE ->
-                CliExitCode.USAGE;
-            case INSTANCE_NOT_FOUND,
-                    LEASE_UNKNOWN,
-                    OVERRIDE_NOT_FOUND,
-                    MEMBER_NOT_FOUND,
-                    GRANT_NOT_FOUND,
-                    SESSION_NOT_FOUND,
-                    UNKNOWN_CLUSTER,
-                    NAMESPACE_NOT_MIRRORED,
-                    CHECK_NOT_FOUND -> CliExitCode.NOT_FOUND;
-            case UNAUTHENTICATED, PERMISSION_DENIED -> CliExitCode.REFUSED;
+        return switch (failure.reason()) {
+            // The table suggests another exit code for these reasons.
             case LEASE_REPLACED -> CliExitCode.FENCED;
-            case INDETERMINATE, REQUEST_TOO_OLD -> CliExitCode.INDETERMINATE;
-            case NO_LEADER,
-                    NOT_READY,
-                    NO_QUORUM,
-                    NOT_FRESH_ENOUGH,
-                    STATE_DIVERGED,
-                    STOPPING,
-                    OVERLOADED,
-                    DEADLINE_PASSED,
-                    UNREACHABLE,
-                    TOO_MANY_WATCHES,
-                    WATCH_TOO_SLOW,
-                    PERMISSION_CHANGED,
-                    TOO_MANY_REQUESTS_REMEMBERED -> CliExitCode.UNAVAILABLE;
-            case INSTANCE_EXISTS,
-                    REVISION_MISMATCH,
-                    TOO_MANY_INSTANCES,
-                    REGISTRY_FULL,
-                    REQUEST_ID_REUSED,
-                    SERVICE_NOT_HELD,
-                    MEMBERSHIP_REFUSED,
-                    TOO_MANY_OVERRIDES,
-                    TOO_MANY_GRANTS,
-                    TOKEN_EXISTS,
-                    LOCK_NOT_HELD,
-                    CONDITION_FAILED,
-                    KV_DISABLED,
-                    WRONG_CLUSTER,
-                    REMOTE_CHECK_FAILED,
-                    TOO_MANY_REMOTES,
-                    NAMESPACE_IN_USE,
-                    LAST_HEALTHY_INSTANCE,
-                    TOO_MANY_SESSIONS,
-                    TOO_MANY_LOCK_WAITERS,
-                    TOO_MANY_LOCKS,
-                    SESSION_FULL,
-                    KV_STORE_FULL,
-                    TOO_MANY_KEYS,
-                    FEATURE_LEVEL_TOO_LOW,
-                    INTERNAL,
-                    CANCELLED,
-                    UNRECOGNIZED -> CliExitCode.FAILED;
+            case PROBE_REFUSED -> CliExitCode.USAGE;
+            case NAMESPACE_NOT_MIRRORED -> CliExitCode.NOT_FOUND;
+            case REQUEST_ID_REUSED, INTERNAL -> CliExitCode.FAILED;
+            // Only the client library reports these, so the table lacks them.
+            case UNREACHABLE -> CliExitCode.UNAVAILABLE;
+            case CANCELLED, UNRECOGNIZED -> CliExitCode.FAILED;
+            default -> exitCode(ErrorCode.valueOf(failure.reason().name()));
+        };
+    }
+
+    private static CliExitCode exitCode(ErrorCode code) {
+        if (code.outcome() == ErrorCode.Outcome.INDETERMINATE) {
+            return CliExitCode.INDETERMINATE;
+        }
+        if (code.retry() != ErrorCode.Retry.NEVER) {
+            return CliExitCode.UNAVAILABLE;
+        }
+        return switch (code.status()) {
+            case INVALID_ARGUMENT, OUT_OF_RANGE -> CliExitCode.USAGE;
+            case NOT_FOUND -> CliExitCode.NOT_FOUND;
+            case UNAUTHENTICATED, PERMISSION_DENIED -> CliExitCode.REFUSED;
+            default -> CliExitCode.FAILED;
         };
     }
 

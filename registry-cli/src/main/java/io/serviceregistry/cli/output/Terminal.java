@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Scanner;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -35,6 +36,7 @@ public final class Terminal {
     private volatile PrintStream err;
     private final ColorMode style;
     private final boolean interactive;
+    private boolean ofProcess;
     private boolean progressShown;
     private @Nullable InputStream answers;
 
@@ -61,11 +63,37 @@ public final class Terminal {
         boolean capable = !"dumb".equals(environment.get("TERM"));
         boolean colour =
                 isTty && capable && environment.getOrDefault("NO_COLOR", "").isEmpty();
-        return new Terminal(
+        Terminal terminal = new Terminal(
                 new PrintStream(System.out, true, StandardCharsets.UTF_8),
                 new PrintStream(System.err, true, StandardCharsets.UTF_8),
                 colour ? ColorMode.COLOURED : ColorMode.PLAIN,
                 isErrorTty && capable);
+        terminal.ofProcess = true;
+        return terminal;
+    }
+
+    /** Tells a command that prints until it is interrupted whether its output is still read. */
+    public interface Reader {
+        /** How often such a command checks for its reader. */
+        Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
+        /** Returns false once the pipe on standard output has no reader. Throws if any other output has failed. */
+        boolean isPresent() throws IOException;
+    }
+
+    /** Returns the reader of standard output. Must be called before another thread prints. */
+    public Reader reader() {
+        Optional<OutputPipe> pipe = ofProcess ? OutputPipe.find() : Optional.empty();
+        return () -> {
+            boolean failed = out.checkError(); // first, because the reader may exit between the two checks
+            if (pipe.isPresent() && pipe.get().isBroken()) {
+                return false;
+            }
+            if (failed) {
+                throw new IOException("cannot write to standard output");
+            }
+            return true;
+        };
     }
 
     /**

@@ -20,7 +20,10 @@ public final class Debouncer<T> {
         this.quietNanos = quiet.toNanos();
     }
 
-    /** Records the current value and returns true if it should be processed now, which happens once per change or burst of changes. */
+    /**
+     * Records the current value and returns true if it should be processed now. That happens once per change or burst of changes, and
+     * after each retry delay without a change, so that the caller can repair its output.
+     */
     public boolean isDue(T value, long nowNanos) {
         if (!value.equals(latest)) {
             dueNanos = latest == null ? nowNanos : nowNanos + quietNanos;
@@ -30,8 +33,11 @@ public final class Debouncer<T> {
             pending = true;
         }
         latest = value;
-        boolean due = pending && (nowNanos - dueNanos >= 0 || nowNanos - deadlineNanos >= 0);
-        pending &= !due;
+        boolean due = nowNanos - dueNanos >= 0 || (pending && nowNanos - deadlineNanos >= 0);
+        if (due) {
+            pending = false;
+            dueNanos = nowNanos + RETRY_DELAY.toNanos();
+        }
         return due;
     }
 

@@ -36,6 +36,7 @@ public final class FileTemplate {
             Pattern.compile("services(?:\\s+([^\\s/~]+)/)?(?:\\s*(~\\S*))?(?:\\s+(.+))?");
     private static final Pattern CLUSTER_OPTION =
             Pattern.compile("~(?:cluster=([^~]+)|failover(?:=([1-9][0-9]{0,4}))?)");
+    private static final Pattern PASSING_OPTION = Pattern.compile("~passing(?=~|$)");
     private static final Pattern SERVICE_TAG = Pattern.compile("\\{\\{([#^/])\\s*(services?(?:[\\s~][^}]*)?)}}");
     private static final Set<String> BUILT_IN_NAMES = Set.of(".", "this", "-first", "-last", "-index");
 
@@ -49,6 +50,7 @@ public final class FileTemplate {
     private final String source;
     private final Map<String, TemplateSectionQuery> sections = new LinkedHashMap<>();
     private final Set<String> names = new HashSet<>();
+    private final Map<String, ServiceTemplateVariables> serviceLists = new HashMap<>();
     private final TemplateLimits limits = new TemplateLimits(this::invalid);
     private final Template template;
 
@@ -60,6 +62,9 @@ public final class FileTemplate {
      */
     public FileTemplate(String source, String text, String namespace) {
         this.source = source;
+        MustacheTagChecker.findGoSyntax(text).ifPresent(foreign -> {
+            throw invalid(foreign);
+        });
         MustacheTagChecker.findBroken(text, InstanceTemplateVariables::has).ifPresent(broken -> {
             throw invalid(broken);
         });
@@ -73,7 +78,7 @@ public final class FileTemplate {
         if (sections.isEmpty()) {
             throw invalid("no service is named (expected: a section such as {{#service payments}} or {{#services}})");
         }
-        InstanceSpec sample = InstanceSpec.of("sample", "1", "http://127.0.0.1:1");
+        InstanceSpec sample = InstanceSpec.of("default/sample", "1", "http://127.0.0.1:1");
         List.of(
                         TemplateSectionInstances.ofHealthy(List.of()),
                         TemplateSectionInstances.ofHealthy(List.of(sample)),
@@ -95,7 +100,9 @@ public final class FileTemplate {
             services.put(
                     section,
                     query.view().service().isEmpty()
-                            ? ServiceTemplateVariables.of(selection, names, warnings)
+                            ? serviceLists
+                                    .computeIfAbsent(section, absent -> new ServiceTemplateVariables(names))
+                                    .of(selection, warnings)
                             : InstanceTemplateVariables.of(selection.healthy(), selection.origin(), names, warnings));
         });
         try {
@@ -186,17 +193,21 @@ public final class FileTemplate {
 
         private TemplateSectionQuery query(
                 @Nullable String ownNamespace, String service, @Nullable String option, @Nullable String selector) {
+            ViewQuery view = ViewQuery.of(service)
+                    .inNamespace(Objects.requireNonNullElse(ownNamespace, namespace))
+                    .withSelector(Objects.requireNonNullElse(selector, ""));
+            String options = Objects.requireNonNullElse(option, "");
+            String others = PASSING_OPTION.matcher(options).replaceFirst("");
             return new TemplateSectionQuery(
-                    ViewQuery.of(service)
-                            .inNamespace(Objects.requireNonNullElse(ownNamespace, namespace))
-                            .withSelector(Objects.requireNonNullElse(selector, "")),
-                    option == null ? ClusterChoice.DEFAULT : cluster(option, service));
+                    others.equals(options) ? view : view.withPassingOnly(),
+                    others.isEmpty() ? ClusterChoice.DEFAULT : cluster(others, service));
         }
 
         private ClusterChoice cluster(String option, String service) {
             Matcher parts = CLUSTER_OPTION.matcher(option);
             if (!parts.matches()) {
-                throw invalid("'" + option + "' (expected: one of ~cluster=NAME, ~failover and ~failover=N)");
+                throw invalid("'" + option
+                        + "' (expected: one of ~cluster=NAME, ~failover and ~failover=N, and optionally ~passing)");
             }
             if (parts.group(1) != null) {
                 return ClusterChoice.named(parts.group(1));

@@ -18,14 +18,20 @@ import java.util.Objects;
 /**
  * Converts the states of a namespace watch into snapshots. If the revision decreases, the registry has lost its data or was restored.
  * Missing instances are then retained for their TTL, which gives them time to re-register, so that a proxy does not lose all its servers.
+ * The holder of an exclusive tag is not retained, because the registry may give the tag to another instance.
  */
 final class NamespaceSnapshots {
 
     private final Map<InstanceKey, Retained> retained = new HashMap<>();
+    private final boolean retainsMissing;
     private WatchedInstances last = WatchedInstances.NONE;
     private ServiceSnapshot snapshot = ServiceSnapshot.NONE;
 
     private record Retained(Instance instance, long untilNanos) {}
+
+    NamespaceSnapshots(boolean retainsMissing) {
+        this.retainsMissing = retainsMissing;
+    }
 
     /** Returns the snapshot for a watch state. The result is the same object until an instance changes. */
     @SuppressWarnings("ReferenceEquality") // NONE equals the state of an empty registry
@@ -34,8 +40,11 @@ final class NamespaceSnapshots {
         if (current == WatchedInstances.NONE) {
             return snapshot;
         }
-        if (current.revision() < last.revision()) {
+        if (retainsMissing && current.revision() < last.revision()) {
             for (Instance instance : last.all()) {
+                if (instance.spec().holdsExclusiveTag()) {
+                    continue;
+                }
                 Duration ttl =
                         Objects.requireNonNullElse(instance.spec().lease().ttl(), DataLossRetention.WITHOUT_TTL);
                 retained.put(instance.key(), new Retained(instance, nowNanos + ttl.toNanos()));

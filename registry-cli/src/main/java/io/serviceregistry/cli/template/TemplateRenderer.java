@@ -52,8 +52,8 @@ public final class TemplateRenderer {
                 || !stale.equals(renderedStale)) { // cheap: an unchanged snapshot is the same object
             Map<Path, String> output = new LinkedHashMap<>();
             Set<String> current = new LinkedHashSet<>();
-            Function<TemplateSectionQuery, TemplateSectionInstances> sections = query ->
-                    TemplateSectionInstances.of(Objects.requireNonNull(known.get(query)), stale.contains(query));
+            Function<TemplateSectionQuery, TemplateSectionInstances> sections = query -> TemplateSectionInstances.of(
+                    Objects.requireNonNull(known.get(query)), query.view().passingOnly(), stale.contains(query));
             templates.forEach((file, template) -> output.put(file, template.render(sections, current::add)));
             current.stream().filter(warning -> !warned.contains(warning)).forEach(warnings);
             warned = current;

@@ -4,11 +4,8 @@ import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.ServiceSnapshot;
-import io.serviceregistry.internal.TrafficRule;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * The instances that a section of a template selects.
@@ -20,13 +17,11 @@ import java.util.stream.Collectors;
  */
 record TemplateSectionInstances(
         List<InstanceKey> registered, List<InstanceSpec> healthy, String cluster, boolean stale) {
-    static TemplateSectionInstances of(ServiceSnapshot snapshot, boolean stale) {
-        Map<String, List<Instance>> byService = snapshot.healthy().stream()
-                .collect(Collectors.groupingBy(each -> each.key().service(), LinkedHashMap::new, Collectors.toList()));
+    static TemplateSectionInstances of(ServiceSnapshot snapshot, boolean passingOnly, boolean stale) {
         return new TemplateSectionInstances(
                 snapshot.all().stream().map(Instance::key).toList(),
-                byService.values().stream()
-                        .flatMap(service -> TrafficRule.select(service, Instance::held).stream())
+                snapshot.healthy().stream()
+                        .filter(each -> !passingOnly || each.passing())
                         .map(Instance::spec)
                         .toList(),
                 snapshot.cluster(),

@@ -11,6 +11,7 @@ import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
+import io.serviceregistry.internal.ServiceName;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -22,16 +23,19 @@ public final class TemplateSectionWatch {
     private final Supplier<ServiceSnapshot> current;
     private final Supplier<WatchState> state;
     private final BooleanSupplier stale;
+    private final Supplier<List<String>> otherNamespaces;
     private final Consumer<Duration> awaitSynced;
 
     private TemplateSectionWatch(
             Supplier<ServiceSnapshot> current,
             Supplier<WatchState> state,
             BooleanSupplier stale,
+            Supplier<List<String>> otherNamespaces,
             Consumer<Duration> awaitSynced) {
         this.current = current;
         this.state = state;
         this.stale = stale;
+        this.otherNamespaces = otherNamespaces;
         this.awaitSynced = awaitSynced;
     }
 
@@ -39,17 +43,23 @@ public final class TemplateSectionWatch {
     public static TemplateSectionWatch open(RegistryClient client, TemplateSectionQuery section, CliClock clock) {
         ViewQuery query = section.view();
         ClusterDiscovery discovery = client.discovery(section.cluster());
-        if (!query.service().isEmpty()) {
+        if (!query.service().isEmpty() && !query.namespace().equals(ServiceName.ALL_NAMESPACES)) {
             ServiceView view = discovery.view(query);
-            return new TemplateSectionWatch(view::current, view::state, view::isStale, view::awaitSynced);
+            return new TemplateSectionWatch(
+                    view::current, view::state, view::isStale, view::otherNamespaces, view::awaitSynced);
         }
         InstanceWatch watch = discovery.watch(new WatchQuery(
-                query.namespace(), List.of(), InstanceFilter.ALL, query.selector(), ReadOptions.linearizable()));
-        NamespaceSnapshots snapshots = new NamespaceSnapshots();
+                query.namespace(),
+                query.service().isEmpty() ? List.of() : List.of(query.service()),
+                InstanceFilter.ALL,
+                query.selector(),
+                ReadOptions.linearizable()));
+        NamespaceSnapshots snapshots = new NamespaceSnapshots(!query.passingOnly());
         return new TemplateSectionWatch(
                 () -> snapshots.of(watch.currentInCluster(), clock.monotonicNanos()),
                 watch::state,
                 watch::isStale,
+                List::of,
                 watch::awaitSynced);
     }
 
@@ -60,6 +70,11 @@ public final class TemplateSectionWatch {
 
     public WatchState state() {
         return state.get();
+    }
+
+    /** See {@link ServiceView#otherNamespaces}. */
+    public List<String> otherNamespaces() {
+        return otherNamespaces.get();
     }
 
     /** Returns true if the instances come from a stale mirror. */

@@ -1,4 +1,4 @@
-/** Text handling for user input: reading hand-edited files, and redaction of secrets. */
+/** Small pieces of text handling that several packages share, such as addresses, globs, enum names and the redaction of secrets. */
 @NullMarked
 package io.serviceregistry.cli.text;
 

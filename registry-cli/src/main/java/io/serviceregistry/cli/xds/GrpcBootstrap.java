@@ -23,7 +23,7 @@ public final class GrpcBootstrap {
     private final XdsClientType client;
     private final XdsBootstrapSettings settings;
 
-    /** Creates a bootstrap file, or throws {@link IllegalArgumentException} if the client does not support the TLS settings. */
+    /** Creates a bootstrap file, or throws {@link IllegalArgumentException} if the client cannot use the TLS settings or cannot fail over. */
     public GrpcBootstrap(XdsClientType client, XdsBootstrapSettings settings) {
         ClientTls tls = settings.tls();
         if (tls != null && client == XdsClientType.NODE) {
@@ -37,6 +37,11 @@ public final class GrpcBootstrap {
         }
         this.client = client;
         this.settings = settings;
+        if (serverUris().size() > 1 && !settings.servers().stream().allMatch(GrpcAddress::isLoopback)) {
+            throw new IllegalArgumentException(
+                    "this client does not switch between several addresses once it runs, and would"
+                            + " receive no changes while its node is down: pass --address with one host name that resolves to all nodes");
+        }
     }
 
     public ObjectNode json() {
@@ -57,10 +62,6 @@ public final class GrpcBootstrap {
     /** Returns the limitations of this file that the user must know about. */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
-        if (serverUris().size() > 1) {
-            warnings.add("this client does not switch between these addresses once it runs, so it receives no changes"
-                    + " while its node is down. For failover, pass one host name that resolves to all nodes.");
-        }
         ClientTls tls = settings.tls();
         if (tls != null && client == XdsClientType.JAVA) {
             tls.roots()

@@ -23,8 +23,10 @@ import io.serviceregistry.client.InstanceAnswer;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceNotFoundException;
 import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.InstanceUpdate;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewChange;
 import io.serviceregistry.client.ViewListener;
@@ -166,6 +168,71 @@ class AgentClusterTest {
         awaitStatus("queue", DOWN);
     }
 
+    @ParameterizedTest
+    @CsvSource({"standby, critical, DOWN, PASSING", "primary, passing, UP, CRITICAL"})
+    void replacesACheckResultThatWasSetByHand(String service, String own, EffectiveStatus status, CheckStatus byHand)
+            throws IOException {
+        put(service + "/1", "{'ttl': '4s', 'check': {'ttl': '1h', 'initial': '" + own + "'}}");
+        awaitStatus(service, status);
+
+        client.update(InstanceUpdate.of(InstanceKey.of(service, "1")).withWeight(7));
+        client.reportCheck(InstanceKey.of(service, "1"), 0, "ttl", byHand, "");
+
+        awaitStatus(service, status);
+        assertThat(instance(service).spec().weight()).isEqualTo(7);
+        agent.call("DELETE /v1/instances/" + service + "/1", "");
+    }
+
+    @Test
+    void tagsFollowTheirChecksWithoutChangingTheStatus() throws IOException {
+        put(
+                "cache/1",
+                "{'tags': ['a', 'warm'], 'checks': [{'ttl': '1h', 'tag': 'warm'}, {'ttl': '1h', 'tags': ['warm', 'b']}]}");
+        awaitTags("cache", "1", "a");
+
+        put("cache/1/checks/ttl-2", "{'status': 'passing'}");
+        awaitTags("cache", "1", "a", "b");
+        put("cache/1/checks/ttl", "{'status': 'passing'}");
+        awaitTags("cache", "1", "a", "b", "warm");
+        put("cache/1/checks/ttl-2", "{'status': 'warning'}");
+        awaitTags("cache", "1", "a");
+        agent.call("DELETE /v1/instances/cache/1", "");
+    }
+
+    @Test
+    void aSecondClaimantWaitsUntilTheCheckOfTheHolderFails() throws IOException {
+        put("pg/1", "{'check': {'ttl': '1h', 'exclusive-tag': 'primary'}}");
+        put("pg/2", "{'check': {'ttl': '1h', 'exclusive-tag': 'primary', 'initial': 'passing'}}");
+        awaitTags("pg", "1");
+        awaitTags("pg", "2", "primary");
+
+        put("pg/1/checks/ttl", "{'status': 'passing'}");
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(instance("pg").spec().exclusiveTags()).containsExactly("primary"));
+        put("pg/2", "{'tag': 'edited', 'check': {'ttl': '1h', 'exclusive-tag': 'primary', 'initial': 'passing'}}");
+        awaitTags("pg", "2", "edited", "primary");
+        awaitTags("pg", "1");
+
+        put("pg/2/checks/ttl", "{'status': 'critical'}");
+        awaitTags("pg", "1", "primary");
+        awaitTags("pg", "2", "edited");
+        agent.call("DELETE /v1/instances/pg/1", "");
+        agent.call("DELETE /v1/instances/pg/2", "");
+    }
+
+    @Test
+    void drainsAnInstanceAgainThatWasSetUpByHand() throws IOException {
+        put("leaving/1", "{'ttl': '4s'}");
+        put("leaving/1/drain", "");
+        awaitStatus("leaving", DRAINING);
+
+        client.update(InstanceUpdate.of(InstanceKey.of("leaving", "1")).withStatus(ReportedStatus.UP));
+
+        awaitStatus("leaving", DRAINING);
+        agent.call("DELETE /v1/instances/leaving/1", "");
+    }
+
     @Test
     void rejectedEditLeavesTheInstanceRegisteredAndChecked() {
         InstanceSpec good = InstanceSpec.of(InstanceKey.of("misedited", "1"));
@@ -291,6 +358,30 @@ class AgentClusterTest {
         try (FakeDockerEngine restarted = new FakeDockerEngine(socket)) {
             restarted.setContainers(FakeDockerEngine.listOf(ports.get(1), Map.of()));
             eventually().untilAsserted(() -> assertGone("boxed"));
+        }
+    }
+
+    @Test
+    void aContainerThatCrashesIsALossUntilItStartsAgain() throws IOException {
+        try (FakeDockerEngine docker = new FakeDockerEngine(agent.folder.resolve("docker.sock"))) {
+            JsonNode list =
+                    FakeDockerEngine.listOf(ports.get(1), Map.of("registry.service", "crashing", "registry.id", "1"));
+            docker.setContainers(list);
+            awaitStatus("crashing", UP);
+            eventually().until(docker::hasSubscriber);
+
+            docker.die(139);
+
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(get("losses?service=crashing")).contains("\"crashed\":true"));
+            assertThat(get("history?service=crashing"))
+                    .contains("crashed: signal SIGSEGV (exit code 139)")
+                    .doesNotContain("DRAINING");
+
+            docker.setContainers(list);
+            awaitStatus("crashing", UP);
+            assertThat(get("losses?service=crashing")).doesNotContain("crashing");
         }
     }
 
@@ -487,11 +578,25 @@ class AgentClusterTest {
     private static void awaitStatus(String service, EffectiveStatus status) {
         eventually().untilAsserted(() -> {
             assertThat(instance(service).status()).isEqualTo(status);
-            String url =
-                    "http://127.0.0.1:" + ports.get(1) + "/v1/namespaces/default/services/" + service + "/instances/1";
-            try (InputStream response = URI.create(url).toURL().openStream()) {
-                assertThat(response).asString(UTF_8).contains("EFFECTIVE_STATUS_" + status);
-            }
+            assertThat(get("namespaces/default/services/" + service + "/instances/1"))
+                    .contains("EFFECTIVE_STATUS_" + status);
+        });
+    }
+
+    private static String get(String path) throws IOException {
+        try (InputStream response = URI.create("http://127.0.0.1:" + ports.get(1) + "/v1/" + path)
+                .toURL()
+                .openStream()) {
+            return new String(response.readAllBytes(), UTF_8);
+        }
+    }
+
+    /** Waits until an instance is UP with exactly these tags. */
+    private static void awaitTags(String service, String id, String... tags) {
+        eventually().untilAsserted(() -> {
+            Instance instance = client.getInstance(InstanceKey.of(service, id)).instance();
+            assertThat(instance.status()).isEqualTo(UP);
+            assertThat(instance.spec().tags()).containsExactlyInAnyOrder(tags);
         });
     }
 

@@ -97,6 +97,7 @@ class ConsulAgentClusterTest {
         write(
                 "consul.d/disk.json",
                 "{'check': {'name': 'disk', 'args': ['true'], 'interval': '1m'}, 'service': {'name': 'plain'}}");
+        write("consul.d/team.hcl", "service { name = 'db', namespace = 'data', port = 6379 }");
         certs = new CertsFolder(folder.resolve("agent/certs"));
         certs.init(List.of(new NodeSubjectAltNames("pki", "pay", List.of("pay_api"))), Instant.now());
         write(
@@ -126,6 +127,14 @@ class ConsulAgentClusterTest {
                 .untilAsserted(() -> assertThat(call("GET /v1/catalog/service/db", ""))
                         .contains("'Node':'host-1'", "'Address':'192.0.2.7'", "'rack':'r1'", "'ServicePort':5432"));
         assertThat(call("GET /v1/agent/checks", "")).contains("'Type':'script'", "'Output':'ran'");
+        assertThat(call("GET /v1/agent/checks?filter=Type==script&filter=Output+matches+%22^ra%22", ""))
+                .contains("'service:db'");
+        assertThat(call("GET /v1/agent/checks?filter=Type==ttl", ""))
+                .startsWith("200")
+                .doesNotContain("'service:db'");
+        assertThat(call("GET /v1/agent/checks?filter=Port==1", ""))
+                .startsWith("400")
+                .contains("a selector");
         eventually()
                 .untilAsserted(
                         () -> assertThat(direct("GET", "health/checks/db", "")).contains("\"ran\""));
@@ -134,6 +143,21 @@ class ConsulAgentClusterTest {
         awaitChecks("db", "disk=passing serfHealth=passing service:db=warning");
         write("exit-code", "2");
         awaitChecks("db", "disk=passing serfHealth=passing service:db=critical");
+    }
+
+    @Test
+    @LongForm
+    void aServiceThatItsCriticalCheckRemovesHasCrashed() {
+        register("{'Name': 'dying', 'Check': {'TTL': '1h', 'DeregisterCriticalServiceAfter': '1m'}}");
+        put("/v1/agent/check/update/service:dying", "{'Status': 'critical', 'Output': '../run: a&b'}");
+
+        eventually().atMost(Duration.ofMinutes(3)).untilAsserted(() -> {
+            URI history = URI.create("http://127.0.0.1:" + ports.get(1) + "/v1/history?service=dying");
+            try (InputStream response = history.toURL().openStream()) {
+                assertThat(JSON.readTree(response).at("/entries/0/detail").asText())
+                        .isEqualTo("crashed: check service:dying was CRITICAL: ../run: a&b");
+            }
+        });
     }
 
     @Test
@@ -294,14 +318,14 @@ class ConsulAgentClusterTest {
 
     @Test
     void logsARegistrationThatItOrTheRegistryRejects() throws Exception {
-        assertThat(call("PUT /v1/agent/service/register", "{'Name': 'a\\nb', 'Prot': 1}"))
-                .startsWith("400");
-        agent.awaitLog("Rejected the Consul registration of \"a\\nb\": the key Prot is unknown");
+        assertThat(call("PUT /v1/agent/service/register", "{'Name': 'a\\nb'}")).startsWith("400");
+        agent.awaitLog("Rejected the Consul registration of \"a\\nb\": Name: ");
 
         eventually()
-                .untilAsserted(() -> assertThat(call("PUT /v1/agent/service/register", "{'Name': 'slash/'}"))
-                        .startsWith("400"));
-        agent.awaitLog("Rejected the Consul registration of \"slash/\": Invalid Name");
+                .untilAsserted(
+                        () -> assertThat(call("PUT /v1/agent/service/register", "{'Name': 'm', 'Meta': {'a b': 'c'}}"))
+                                .startsWith("400"));
+        agent.awaitLog("Rejected the Consul registration of \"m\": Invalid Meta");
     }
 
     @Test
@@ -309,7 +333,46 @@ class ConsulAgentClusterTest {
         assertThat(call("GET /", "")).startsWith("200").endsWith("Consul Agent");
         assertThat(call("PUT /v1/agent/check/register", "{'Name': 'x', 'TTL': '1h', 'ServiceID': 'none'}"))
                 .startsWith("400");
-        assertThat(call("PUT /v1/agent/check/deregister/none", "")).startsWith("200");
+        assertThat(call("PUT /v1/agent/check/deregister/none", "")).startsWith("404");
+        assertThat(call("PUT /v1/agent/service/deregister/none", "")).startsWith("404");
+    }
+
+    @Test
+    void rejectsOtherPartitionsAndInvalidNamespaces() throws Exception {
+        for (String line :
+                List.of("PUT /v1/agent/service/register", "GET /v1/agent/services", "GET /v1/health/service/a")) {
+            assertThat(agent.call(line, "Host: localhost\r\nX-Consul-Partition: shop", "{'Name': 'a'}"))
+                    .startsWith("400")
+                    .contains("X-Consul-Partition");
+            assertThat(call(line + "?ns=../a", "{'Name': 'a'}"))
+                    .startsWith("400")
+                    .contains("Invalid namespace");
+        }
+    }
+
+    @Test
+    void theNodeJoinsANamespaceWithItsFirstServiceAndLeavesWithItsLast() throws Exception {
+        register("{'Name': 'twin', 'Check': {'TTL': '1h'}}");
+        register("{'Name': 'twin', 'Namespace': 'shop', 'Check': {'TTL': '1h'}}");
+        put("/v1/agent/check/pass/service:twin?ns=shop", "");
+
+        awaitChecks("twin?ns=shop", "disk=passing serfHealth=passing service:twin=passing");
+        awaitChecks("twin", "disk=passing serfHealth=passing service:twin=critical");
+        awaitChecks("db?ns=data", "disk=passing serfHealth=passing");
+
+        put("/v1/agent/maintenance?enable=true", "");
+        awaitChecks("db?ns=data", "_node_maintenance=critical disk=passing serfHealth=passing");
+        put("/v1/agent/maintenance?enable=false", "");
+        awaitChecks("db?ns=data", "disk=passing serfHealth=passing");
+
+        put("/v1/agent/service/deregister/twin?ns=shop", "");
+        eventually()
+                .untilAsserted(() -> assertThat(folder.resolve("agent/data/consul-namespace-shop"))
+                        .doesNotExist());
+        eventually()
+                .untilAsserted(() ->
+                        assertThat(direct("GET", "catalog/nodes?ns=shop", "")).doesNotContain("host-1"));
+        awaitChecks("twin", "disk=passing serfHealth=passing service:twin=critical");
     }
 
     @Test
@@ -326,15 +389,15 @@ class ConsulAgentClusterTest {
     }
 
     @Test
-    void anAgentStaysOnALoadBalancerWithOtherPortsWhileItResponds() throws Exception {
+    void anAgentStaysOnALoadBalancerWithTheNodesConsulPortWhileItResponds() throws Exception {
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         var upstream =
                 new ConsulUpstream(loops.next(), new SystemCliClock(), new AgentIdentity(null, null, ""), "balanced");
         var request = UpstreamRequest.of(
                 HttpMethod.GET, "catalog/services", "", ConsulCredential.AGENT, Duration.ofSeconds(5));
         try (TcpProxy grpc = balancer(ports.get(4), 4);
-                TcpProxy http = balancer(ports.get(5), 4);
-                TcpProxy bypass = balancer(ports.get(5), 0);
+                TcpProxy http = balancer(ports.get(5), 0);
+                TcpProxy shifted = balancer(ports.get(5), 4);
                 RegistryClient client =
                         RegistryClient.builder().addresses(grpc.hostAndPort()).build()) {
             var finder = new UpstreamNodeFinder(client, List.of(grpc.hostAndPort()), List.of(), upstream);
@@ -357,7 +420,7 @@ class ConsulAgentClusterTest {
             http.heal();
             eventually().until(finder::refresh);
             assertThat(usesBalancer.call()).isTrue();
-            assertThat(bypass.acceptedConnections()).isZero();
+            assertThat(shifted.acceptedConnections()).isZero();
         } finally {
             var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }
@@ -425,6 +488,7 @@ class ConsulAgentClusterTest {
     void servicesAreCriticalWhileTheAgentIsDeadAndReturnWithIt() throws Exception {
         register("{'Name': 'kept', 'Check': {'TTL': '1h', 'Status': 'passing'}}");
         register("{'Name': 'paused'}");
+        register("{'Name': 'kept', 'Namespace': 'pay'}");
         register("{'Name': 'role', 'Tags': ['writer'], 'EnableTagOverride': true}");
         put("/v1/agent/service/maintenance/paused?enable=true", "");
         try (RegistryClient client =
@@ -454,7 +518,9 @@ class ConsulAgentClusterTest {
                         "catalog/register",
                         "{'Node': 'host-1', 'SkipNodeUpdate': true, 'Service': {'Service': 'role', 'Tags': ['reader']}}");
             });
+            awaitChecks("kept?ns=pay", "disk=passing serfHealth=critical");
             startAgent();
+            awaitChecks("kept?ns=pay", "disk=passing serfHealth=passing");
 
             awaitChecks("kept", "disk=passing serfHealth=passing service:kept=passing");
             awaitChecks("paused", "_service_maintenance:paused=critical disk=passing serfHealth=passing");
@@ -492,6 +558,7 @@ class ConsulAgentClusterTest {
         put("/v1/agent/leave", "");
 
         assertThat(agent.process.waitFor()).isZero();
+        awaitChecks("db?ns=data", "");
         awaitChecks("plain", "");
     }
 
@@ -522,12 +589,12 @@ class ConsulAgentClusterTest {
         return NODES[index];
     }
 
-    /** Starts an agent that knows only the gRPC address of n3. */
     /** Forwards a port of a node from another host, where it is higher by {@code shift}. */
     private static TcpProxy balancer(int port, int shift) {
         return new TcpProxy(new InetSocketAddress("127.0.0.5", port + shift), new InetSocketAddress("127.0.0.1", port));
     }
 
+    /** Starts an agent that knows only the gRPC address of n3. */
     private static void startAgent() throws IOException {
         agent = new AgentProcess(
                 folder.resolve("agent"),

@@ -125,6 +125,19 @@ class ConsulAgentPermissionsClusterTest {
     }
 
     @Test
+    void anAgentThatMayNotReadItsInstanceStillReplacesAResultThatWasSetByHand() throws Exception {
+        asRoot("grant set token:host --allow register:h1 --allow register:pay");
+        Files.writeString(
+                folder.resolve("pay.yaml"), "services: [{service: pay, id: h1/pay, ttl: 3s, check: {ttl: 1h}}]");
+        startAgent("data", "--config=../pay.yaml");
+        awaitStatus("DOWN");
+
+        asRoot("update pay h1/pay --report-check ttl=passing");
+
+        awaitStatus("DOWN");
+    }
+
+    @Test
     void startsWithAnIgnoredSecuritySettingOnlyIfItIsAllowed() throws Exception {
         Files.writeString(
                 folder.resolve("consul.hcl"),

@@ -8,26 +8,22 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the plan for a changed check, on clusters that do and do not keep a result across a change of timing. */
+/** Tests the plan for a changed check, which keeps its result only across a change of timing. */
 class CheckRestartGuardTest {
 
     private static final ApplySet SET = new ApplySet("shop");
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            http: /, successes: 2      | secret   | false | UPDATE   | false
-            http: /, successes: 2      | secret   | true  | UPDATE   | true
-            http: /, successes: 2      | (hidden) | false | UPDATE   | false
-            http: /, successes: 2      | (hidden) | true  | CONFLICT | false
-            http: /b                   | secret   | false | UPDATE   | true
-            http: /b                   | (hidden) | false | CONFLICT | false
-            http: /b, initial: passing | secret   | false | UPDATE   | false
+            http: /, successes: 2      | secret   | UPDATE   | false
+            http: /, successes: 2      | (hidden) | UPDATE   | false
+            http: /b                   | secret   | UPDATE   | true
+            http: /b                   | (hidden) | CONFLICT | false
+            http: /b, initial: passing | secret   | UPDATE   | false
             """)
-    void thePlanWarnsIfTheInstanceGoesDown(
-            String check, String header, boolean timingRestarts, Action action, boolean warns) {
+    void thePlanWarnsIfTheInstanceGoesDown(String check, String header, Action action, boolean warns) {
         ChangePlanner planner = new ChangePlanner(List.of(instance("http: /", "(hidden)")));
-        PlannedChange change =
-                CheckRestartGuard.explain(planner.apply(instance(check, header), SET, false), () -> timingRestarts);
+        PlannedChange change = CheckRestartGuard.explain(planner.apply(instance(check, header), SET, false));
 
         assertThat(change.action()).isEqualTo(action);
         assertThat(change.reason().contains("DOWN")).isEqualTo(warns);

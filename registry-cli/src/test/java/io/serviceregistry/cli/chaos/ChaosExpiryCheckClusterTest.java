@@ -7,10 +7,12 @@ import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceQuery;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.client.lock.LockSpec;
 import io.serviceregistry.internal.expiry.AbandonedLeaseChecker.LeaseState;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
 import io.serviceregistry.node.testkit.ReleasedNames;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,7 +46,10 @@ class ChaosExpiryCheckClusterTest {
 
     @Test
     void judgesAnInstanceAndALockAndRemovesItsInstances() {
-        String node = client.status().header().nodeId();
+        String node = AdminCalls.of(client)
+                .call(AdminServiceGrpc.getStatusMethod())
+                .getHeader()
+                .getNodeId();
         Map<String, Long> counts = new HashMap<>();
         List<String> skipped = new ArrayList<>();
         ChaosRecorder recorder = new ChaosRecorder();

@@ -9,10 +9,10 @@ import io.serviceregistry.cli.testkit.ManualClock;
 import io.serviceregistry.cli.testkit.ResponseFixtures;
 import io.serviceregistry.client.ErrorDetails;
 import io.serviceregistry.client.ErrorReason;
-import io.serviceregistry.client.NodeRole;
-import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.UnauthenticatedException;
+import io.serviceregistry.proto.v1.NodeRole;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ class ClusterStatusCollectorTest {
 
     private static final List<MemberDescriptor> THREE = List.of(descriptor("n1"), descriptor("n2"), descriptor("n3"));
 
-    private final Map<String, Deque<NodeStatus>> script = new HashMap<>();
+    private final Map<String, Deque<StatusResponse>> script = new HashMap<>();
     private final Map<String, List<String>> stalled = new HashMap<>();
     private final Set<String> denying = new HashSet<>();
     private final List<String> queried = new ArrayList<>();
@@ -153,25 +153,8 @@ class ClusterStatusCollectorTest {
 
     @Test
     void leaderWithTheHigherTermWins() {
-        NodeStatus old = ResponseFixtures.status("n1", NodeRole.LEADER, "n1", 41, "aa");
-        NodeStatus current = new NodeStatus(
-                old.header(),
-                "",
-                true,
-                "",
-                old.term() + 1,
-                41,
-                "aa",
-                0,
-                0,
-                0,
-                List.of(),
-                old.uptime(),
-                0,
-                old.diskSlow(),
-                old.agreement(),
-                1,
-                1);
+        StatusResponse old = ResponseFixtures.status("n1", NodeRole.NODE_ROLE_LEADER, "n1", 41, "aa");
+        StatusResponse current = old.toBuilder().setTerm(old.getTerm() + 1).build();
         scriptStatuses("n1", old);
         scriptStatuses("n2", current);
         scriptStatuses("n3", follower("n3", 41, "aa"));
@@ -188,12 +171,12 @@ class ClusterStatusCollectorTest {
         assertThat(report.problem()).isEqualTo("not healthy: n1 (no leader is known)");
     }
 
-    private void scriptStatuses(String node, NodeStatus... statuses) {
+    private void scriptStatuses(String node, StatusResponse... statuses) {
         script.put(node, new ArrayDeque<>(List.of(statuses)));
     }
 
     /** Returns the node's next scripted status. The last status repeats forever. */
-    private Optional<NodeStatusSource.Response> fetch(String address) {
+    private Optional<StatusResponse> fetch(String address) {
         queried.add(address);
         if (denying.contains(address)) {
             throw new UnauthenticatedException(
@@ -202,18 +185,19 @@ class ClusterStatusCollectorTest {
                     null);
         }
         clock.sleep(responseDelay);
-        Deque<NodeStatus> lines = script.getOrDefault(address, new ArrayDeque<>());
+        Deque<StatusResponse> lines = script.getOrDefault(address, new ArrayDeque<>());
         return Optional.ofNullable(lines.size() > 1 ? lines.removeFirst() : lines.peekFirst())
-                .map(status -> new NodeStatusSource.Response(
-                        status, stalled.getOrDefault(address, List.of()), ReplicaSetReport.NONE));
+                .map(status -> status.toBuilder()
+                        .addAllStalledMembers(stalled.getOrDefault(address, List.of()))
+                        .build());
     }
 
-    private static NodeStatus leader(long logIndex, String digest) {
-        return ResponseFixtures.status("n1", NodeRole.LEADER, "n1", logIndex, digest);
+    private static StatusResponse leader(long logIndex, String digest) {
+        return ResponseFixtures.status("n1", NodeRole.NODE_ROLE_LEADER, "n1", logIndex, digest);
     }
 
-    private static NodeStatus follower(String node, long logIndex, String digest) {
-        return ResponseFixtures.status(node, NodeRole.FOLLOWER, "n1", logIndex, digest);
+    private static StatusResponse follower(String node, long logIndex, String digest) {
+        return ResponseFixtures.status(node, NodeRole.NODE_ROLE_FOLLOWER, "n1", logIndex, digest);
     }
 
     private static MemberDescriptor descriptor(String id) {

@@ -2,9 +2,9 @@ package io.serviceregistry.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.cli.testkit.ResponseFixtures;
-import io.serviceregistry.client.MissingRight;
-import io.serviceregistry.client.MissingRights;
+import io.serviceregistry.proto.v1.ListMissingRightsResponse;
+import io.serviceregistry.proto.v1.MissingRight;
+import io.serviceregistry.proto.v1.ResponseHeader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,12 +35,23 @@ class MissingPermissionsReportTest {
                 .noneMatch(MissingPermissionsReport::isSafeToEnforce);
     }
 
-    private static MissingRights node(boolean incomplete, MissingRight... missing) {
-        return new MissingRights(ResponseFixtures.unreadyStatus("n1").header(), List.of(missing), incomplete);
+    private static ListMissingRightsResponse node(boolean incomplete, MissingRight... missing) {
+        return ListMissingRightsResponse.newBuilder()
+                .setHeader(ResponseHeader.newBuilder().setNodeId("n1"))
+                .addAllMissing(List.of(missing))
+                .setIncomplete(incomplete)
+                .build();
     }
 
     private static MissingRight calls(String call, boolean allowed, int count, int minutesAgo) {
-        return new MissingRight(
-                "anonymous", "10.0.0.7", call, "a right", allowed, count, Duration.ofMinutes(minutesAgo));
+        return MissingRight.newBuilder()
+                .setCaller("anonymous")
+                .setAddress("10.0.0.7")
+                .setCall(call)
+                .setMissing("a right")
+                .setAllowedAsAnonymous(allowed)
+                .setCalls(count)
+                .setAgeMillis(Duration.ofMinutes(minutesAgo).toMillis())
+                .build();
     }
 }

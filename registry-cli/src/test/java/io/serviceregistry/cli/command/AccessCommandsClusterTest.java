@@ -9,7 +9,7 @@ import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
 import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.client.ClientTls;
-import io.serviceregistry.client.Token;
+import io.serviceregistry.client.internal.admin.Token;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.Node;
 import io.serviceregistry.node.boot.SharedFederation;
@@ -56,8 +56,7 @@ class AccessCommandsClusterTest {
     @BeforeAll
     static void start() throws Exception {
         run(0, "certs init ~/certs --cluster prod n1=127.0.0.1");
-        Files.writeString(
-                folder.resolve("operators"), "\uFEFF# of Notepad, without an end of line", StandardCharsets.UTF_16LE);
+        Files.writeString(folder.resolve("operators"), "\uFEFF# of Notepad, without an end of line");
         run(0, "token new ana --out ~/ana.token --operators ~/operators");
         List<Integer> ports = FreePorts.find(5);
         metrics = URI.create("https://127.0.0.1:" + ports.get(4) + "/metrics");
@@ -107,11 +106,70 @@ class AccessCommandsClusterTest {
 
         run(0, "register payments --id p1" + pay);
         assertThat(run(7, "watch payments" + pay)).contains("token:pay", "DISCOVER");
-        assertThat(run(0, "token list" + ANA)).containsPattern("token:pay +register:default/payments +- +team");
+        assertThat(run(0, "token list" + ANA))
+                .containsPattern("token:pay +register:default/payments +- +current +.+ +team");
         assertThat(run(0, "history payments p1" + ANA)).containsPattern("p1 +REGISTERED +token:pay");
 
         run(0, "token revoke pay" + ANA);
         assertThat(run(7, "cluster status" + pay)).contains("--token-file");
+    }
+
+    @Test
+    void aRotatedTokenKeepsItsRulesAndListsTheUseOfEachSecret() throws IOException {
+        run(0, "token create turn --allow discover:turn --note kept --out ~/turn-1.token" + ANA);
+        assertThat(run(0, "token rotate turn --overlap 24h --out ~/turn-2.token" + ANA))
+                .contains("expires in 1d")
+                .doesNotContain("reg_");
+
+        run(0, "services --token-file turn-1.token");
+        eventually()
+                .untilAsserted(() -> assertThat(run(0, "token list" + ANA))
+                        .containsPattern("token:turn +discover:default/turn +- +current +none recorded +kept")
+                        .containsPattern("token:turn +discover:default/turn +.*23h.* +previous +.+ ago +kept"));
+
+        run(0, "token revoke turn --previous" + ANA);
+        assertThat(run(0, "token revoke turn --previous" + ANA)).contains("no previous");
+        run(7, "whoami --token-file turn-1.token");
+        assertThat(run(0, "whoami --token-file turn-2.token")).contains("token:turn", "discover:default/turn");
+        eventually()
+                .untilAsserted(() -> assertThat(folder.resolve("data/audit.log"))
+                        .content()
+                        .contains("rotate token:turn, with an overlap of 86400000 ms"));
+    }
+
+    @Test
+    void aLeadManagesOnlyTheTokensOfItsTeam() throws IOException {
+        String lead = " --token-file lead.token";
+        run(0, "token create lead --allow admin,register,discover:shop/* --for 30d --out ~/lead.token" + ANA);
+
+        assertThat(run(7, "token create cart --allow register:shop/cart --for 1d" + lead))
+                .contains("NAMESPACE.NAME");
+        assertThat(run(7, "token create shop.cart --allow operate:shop/cart --for 1d" + lead))
+                .contains("rules it has itself");
+        assertThat(run(7, "token create shop.cart --allow register:shop/cart" + lead))
+                .contains("within 720h", "--for");
+        run(0, "token create shop.cart --allow register:shop/cart --for 1d" + lead);
+        run(0, "token rotate shop.cart" + lead);
+        assertThat(run(0, "token list" + lead)).contains("token:shop.cart").doesNotContain("token:lead");
+
+        Files.writeString(folder.resolve("lead.yaml"), "grants: [{who: 'jwt:me', allow: ['register:shop/*']}]");
+        assertThat(run(7, "apply --file ~/lead.yaml --set lead" + lead)).contains("admin");
+        run(7, "backup save ~/lead.backup" + lead);
+        run(0, "token revoke shop.cart" + lead);
+    }
+
+    @Test
+    void aBackupJobSavesBackupsButManagesNoToken() {
+        String job = " --token-file job.token";
+        run(0, "token create job --allow backup --out ~/job.token" + ANA);
+
+        run(0, "backup save ~/job.backup" + job);
+        run(7, "token create more --allow backup" + job);
+        run(7, "token list" + job);
+
+        run(0, "token revoke job" + ANA);
+        run(0, "backup import ~/job.backup --grants token:job" + ANA);
+        run(0, "backup save ~/second.backup" + job);
     }
 
     @Test
@@ -236,6 +294,8 @@ class AccessCommandsClusterTest {
         assertThat(reports.get("n1/metrics.txt")).contains("registry_raft_term");
         assertThat(reports.get("n1/events.txt")).contains("NODE_STARTED n1");
         assertThat(reports.get("n1/changes.txt")).contains("default/vault/v1 REGISTERED in z9 at http://v1:80");
+        assertThat(reports.get("top.txt"))
+                .containsPattern("token:team +127.0.0.1 +grpc +GetDiagnostics .* \\(PERMISSION_DENIED\\)");
         assertThat(reports.get("n1/threads.txt")).contains("n1-propose");
         assertThat(reports.toString()).doesNotContain("hunter2", "PRIVATE KEY").doesNotContainPattern("[0-9a-f]{64}");
     }
@@ -367,9 +427,9 @@ class AccessCommandsClusterTest {
         assertThat(run(1, otherCa + " --remote-token-file ~/invitation -o json", west))
                 .contains("\"cause\":\"TLS\"");
 
-        assertThat(run(0, invite)).contains("The earlier token:federation-west.1 expires in 1d");
+        assertThat(run(0, invite)).contains("Rotated token:federation-west.1. The previous secret expires in 1d");
         run(0, "federation connect --invitation ~/first-invitation", west);
-        assertThat(run(0, invite + " --overlap 0s")).contains("Revoked the earlier token:federation-west.1");
+        assertThat(run(0, invite + " --overlap 0s")).contains("The previous secret is revoked");
         run(0, "federation connect --invitation ~/invitation", west);
         assertThat(run(1, "federation connect --invitation ~/first-invitation -o json", west))
                 .contains("\"cause\":\"UNAUTHENTICATED\"")

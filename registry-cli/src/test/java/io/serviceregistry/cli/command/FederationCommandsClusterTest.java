@@ -104,6 +104,9 @@ class FederationCommandsClusterTest {
         clusters.register(NORTH, "default", "cli-pay", "n2", "http://10.0.3.2:80");
         clusters.awaitMirrored(WEST);
         clusters.awaitMirrored(NORTH);
+        assertThat(run(0, EAST, "discover cli-pay --failover --min-healthy 2 --wait 1m"))
+                .contains("in cluster north");
+        run(1, EAST, "discover cli-pay --cluster west --drained --wait 100ms");
         assertThat(run(0, EAST, "discover cli-pay --failover --min-healthy 2")).contains("in cluster north");
         Files.writeString(
                 folder.resolve("in"),
@@ -119,7 +122,7 @@ class FederationCommandsClusterTest {
             assertThat(get(agent, "cli-pay?cluster=south")).startsWith("400").contains("UNKNOWN_CLUSTER");
             assertThat(get(agent, "cli-pay?cluster=west&failover")).startsWith("400");
 
-            run(0, EAST, "drain --service cli-pay");
+            run(0, EAST, "drain --service cli-pay --yes");
             awaitFile("w1@west");
             assertThat(run(0, EAST, "discover cli-pay --failover -o json")).contains("\"cluster\":\"west\"", "w1");
             assertThat(get(agent, "cli-pay?failover=true")).contains("'cluster':'west'", "'instance_id':'w1'");
@@ -167,7 +170,7 @@ class FederationCommandsClusterTest {
                 "watch jobs --once",
                 "history jobs",
                 "renew jobs j1",
-                "drain jobs j1",
+                "drain jobs j1 --yes",
                 "override list")) {
             assertThat(run(0, NORTH, line + " -n cli-home")).as(line).contains("j1");
         }

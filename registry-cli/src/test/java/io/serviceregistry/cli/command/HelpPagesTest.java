@@ -2,6 +2,7 @@ package io.serviceregistry.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.testkit.ManualClock;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
@@ -92,9 +93,7 @@ class HelpPagesTest {
                         .map(word -> word.group(1) == null ? word.group() : word.group(1))
                         .toArray(String[]::new);
                 List<CommandLine> parsed = program.parseArgs(arguments).asCommandLineList();
-                assertThat(parsed.get(parsed.size() - 1).getSubcommands())
-                        .as(example)
-                        .isEmpty();
+                assertThat(parsed.getLast().<Object>getCommand()).as(example).isNotInstanceOf(CommandGroup.class);
             }
         }
     }

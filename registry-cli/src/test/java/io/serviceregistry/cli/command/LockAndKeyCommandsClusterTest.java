@@ -20,8 +20,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the commands for locks and keys against a real node. {@code lock} runs in a JVM of its own, without the launcher. */
 class LockAndKeyCommandsClusterTest {
@@ -62,14 +60,15 @@ class LockAndKeyCommandsClusterTest {
         assertThat(folder.resolve("ran")).doesNotExist();
     }
 
-    @ParameterizedTest
-    @CsvSource({"dash, -, --file -", "at, @file, --file FILE", "/lead, -h db1, Consul clients cannot read"})
-    void putStoresItsArgumentsLiterallyAndWarnsIfConsulDiffers(String key, String value, String warning) {
+    @Test
+    void putStoresItsArgumentsLiterallyAndWarnsIfConsulDiffers() {
+        String key = "/lead";
+        String value = "-h db1";
         try (RunningCommand put = new RunningCommand(
                 new SystemCliClock(),
                 List.of("kv", "put", "--timeout=60s", "--address=" + registry.address(), "--", key, value))) {
             assertThat(put.awaitExit()).isZero();
-            assertThat(put.printed().err()).contains(warning);
+            assertThat(put.printed().err()).contains("Consul clients cannot read");
         }
         assertThat(run(0, "kv get " + key)).isEqualTo(value);
     }

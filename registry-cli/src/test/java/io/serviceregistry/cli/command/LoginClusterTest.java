@@ -1,9 +1,12 @@
 package io.serviceregistry.cli.command;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.cli.testkit.RunningCommand;
+import io.serviceregistry.cli.testkit.SmallDisks;
 import io.serviceregistry.cli.testkit.StubIdentityProvider;
 import io.serviceregistry.cli.testkit.StubIdentityProvider.Reply;
 import io.serviceregistry.cli.time.CliClock;
@@ -13,15 +16,22 @@ import io.serviceregistry.node.boot.Node;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
+import io.serviceregistry.testkit.SmallDisk;
 import io.serviceregistry.testkit.TcpProxy;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -151,6 +161,7 @@ class LoginClusterTest {
     @BeforeEach
     void useTheClosedCluster() {
         provider.reset();
+        environment.put("SSH_CONNECTION", "192.0.2.1 50000 192.0.2.2 22");
         environment.put("REGISTRY_ADDRESSES", closed);
         environment.put("REGISTRY_CA", folder.resolve("certs/ca.pem").toString());
     }
@@ -179,6 +190,101 @@ class LoginClusterTest {
         assertThat(provider.sessions()).isZero();
         run(7, "services");
         assertThat(run(0, "logout")).contains("You are not logged in.");
+    }
+
+    @Test
+    void onADesktopTheBrowserSignsInWithPkce() throws Exception {
+        RunningCommand login = startOnDesktop("login");
+        String page = awaitOpenedPage();
+        String redirect = provider.requests("/authorize").get(0).get("redirect_uri");
+
+        assertThat(visit(redirect + "?code=planted&state=guessed")).isEqualTo(400);
+        assertThat(visit(page)).isEqualTo(200);
+        assertThat(login.awaitExit()).as(login.printed().err()).isZero();
+        assertThat(run(0, "whoami")).contains("jwt:platform");
+        assertThat(provider.requests("/device")).isEmpty();
+        assertThat(provider.requests("/token")).hasSize(1);
+        Map<String, String> grant = provider.requests("/token").get(0);
+        assertThat(grant).containsEntry("code", "secret-code").containsEntry("redirect_uri", redirect);
+        byte[] digest = MessageDigest.getInstance("SHA-256")
+                .digest(grant.get("code_verifier").getBytes(UTF_8));
+        assertThat(provider.requests("/authorize").get(1))
+                .containsEntry(
+                        "code_challenge",
+                        Base64.getUrlEncoder().withoutPadding().encodeToString(digest))
+                .containsAllEntriesOf(
+                        Map.of("tenant", "t", "client_id", "cli", "scope", "openid profile", "resource", "urn:a&b=c"));
+        assertThat(redirect).matches("http://127.0.0.1:[0-9]+/callback");
+        assertThatIOException().isThrownBy(() -> visit(redirect));
+    }
+
+    @Test
+    void aDesktopUsesACodeIfTheRedirectIsNotRegisteredOrNoBrowserStarts() throws Exception {
+        provider.reply("/authorize", new Reply(400, "<html>"), new Reply(303, "/local?redirect_uri=same"));
+        provider.reply("/local", new Reply(400, "<html>"));
+        for (String command : List.of("login", "login", "login --flow device")) {
+            RunningCommand login = startOnDesktop(command);
+            assertThat(login.awaitExit()).isZero();
+            assertThat(login.printed().err()).contains("WXYZ-1234");
+        }
+        assertThat(provider.requests("/authorize")).hasSize(2);
+
+        environment.put("SSH_TTY", "/dev/pts/0");
+        assertThat(run(0, "login")).contains("WXYZ-1234");
+        assertThat(home.resolve("browser.url")).doesNotExist();
+        environment.remove("SSH_TTY");
+        environment.put("BROWSER", home.resolve("missing").toString());
+        assertThat(run(0, "login")).contains("WXYZ-1234");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http://127.0.0.1:7250/callback?state=s&error=unauthorized_client", "/error-page?error=invalid_request"
+    })
+    void aDesktopUsesACodeIfTheProviderRejectsTheBrowserFlowWithARedirect(String location) throws Exception {
+        provider.reply("/authorize", new Reply(303, location));
+
+        RunningCommand login = startOnDesktop("login");
+
+        assertThat(login.awaitExit()).isZero();
+        assertThat(login.printed().err()).contains("Using a code", "WXYZ-1234");
+        assertThat(home.resolve("browser.url")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            error=access_denied                   | not assigned to the client cli
+            error=unauthorized_client             | allows the authorization code flow
+            code=secret-code&iss=https://other    | the response is from https://other
+            session_state=1                       | has no code
+            """)
+    void aFailedSignInInTheBrowserNamesItsCause(String query, String message) throws Exception {
+        // The next page of a provider fails without a browser's cookies, which says nothing about the redirect URI.
+        provider.reply("/authorize", new Reply(303, "/needs-cookies"));
+        RunningCommand login = startOnDesktop("login");
+        awaitOpenedPage();
+        Map<String, String> request = provider.requests("/authorize").get(0);
+
+        visit(request.get("redirect_uri") + "?state=" + request.get("state") + '&' + query);
+
+        assertThat(login.awaitExit()).isEqualTo(7);
+        assertThat(login.printed().err()).contains(message);
+        assertThat(provider.requests("/token")).isEmpty();
+    }
+
+    @Test
+    void twoBrowserSignInsWaitSideBySideForTenMinutes() {
+        List<RunningCommand> logins = List.of(start("login --flow browser"), start("login --flow browser"));
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        logins.stream().allMatch(login -> login.printed().err().contains("--flow device")));
+
+        for (RunningCommand login : logins) {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                clock.skippedSeconds.add(600L);
+                assertThat(login.printed().err()).contains("not completed within 10 minutes");
+            });
+            assertThat(login.awaitExit()).isEqualTo(7);
+        }
     }
 
     @Test
@@ -378,6 +484,21 @@ class LoginClusterTest {
     }
 
     @Test
+    void aFullDiskEndsNoLogin() {
+        try (SmallDisk disk = SmallDisks.mountOrSkip(home.resolve("service-registry"))) {
+            run(0, "login");
+            disk.fill();
+            clock.ahead = Duration.ofMinutes(6);
+            assertThat(run(0, "services")).contains("cannot update");
+            assertThat(provider.refreshes()).isZero();
+
+            disk.empty();
+            assertThat(run(0, "services")).doesNotContain("renew");
+            assertThat(provider.refreshes()).isOne();
+        }
+    }
+
+    @Test
     void anExpiredLoginNamesItsCause() {
         run(0, "login");
         provider.endSessions();
@@ -389,6 +510,32 @@ class LoginClusterTest {
         run(0, "services");
         clock.ahead = Duration.ofMinutes(22);
         assertThat(run(7, "services")).contains("has expired", "offline_access");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"invalid_request, 7", "interaction_required, 7", "temporarily_unavailable, 4"})
+    void aRejectedRenewalEndsTheLoginOnceItsTokenHasExpired(String error, int exitCode) {
+        run(0, "login");
+        provider.reply("/token", Reply.error(error), Reply.error(error));
+
+        clock.ahead = Duration.ofMinutes(6);
+        assertThat(run(0, "services")).contains("cannot be renewed", error);
+        clock.ahead = Duration.ofMinutes(11);
+        assertThat(run(exitCode, "services"))
+                .contains(error, exitCode == 7 ? "run 'registryctl login'" : "cannot renew");
+    }
+
+    @Test
+    void aRenewalNamesItsScopesUnlessTheProviderHasGrantedFewer() {
+        run(0, "login");
+        provider.requests("/token").clear();
+        provider.reply("/token", Reply.error("invalid_scope"));
+
+        clock.ahead = Duration.ofMinutes(11);
+        assertThat(run(0, "services")).doesNotContain("renew");
+        assertThat(provider.requests("/token"))
+                .extracting(form -> form.get("scope"))
+                .containsExactly("openid profile", null);
     }
 
     @Test
@@ -512,6 +659,30 @@ class LoginClusterTest {
                     .findFirst()
                     .orElseThrow();
         }
+    }
+
+    /** Starts a command with a browser that only saves its URL. */
+    private RunningCommand startOnDesktop(String command) throws IOException {
+        Path browser = Files.writeString(
+                home.resolve("browser"), "#!/bin/sh\necho \"$1\" >\"$0.new\" && mv \"$0.new\" \"$0.url\"\n");
+        Files.setPosixFilePermissions(browser, PosixFilePermissions.fromString("rwx------"));
+        environment.remove("SSH_CONNECTION");
+        environment.put("BROWSER", browser.toString());
+        return start(command);
+    }
+
+    private String awaitOpenedPage() throws IOException {
+        Path url = home.resolve("browser.url");
+        await().atMost(TIMEOUT).until(() -> Files.exists(url));
+        return Files.readString(url).strip();
+    }
+
+    private static int visit(String url) throws IOException, InterruptedException {
+        return HttpClient.newBuilder()
+                .followRedirects(HttpClient.Redirect.NORMAL)
+                .build()
+                .send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.discarding())
+                .statusCode();
     }
 
     private RunningCommand start(String command) {

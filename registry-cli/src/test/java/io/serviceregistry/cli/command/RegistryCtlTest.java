@@ -8,6 +8,7 @@ import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.testkit.ManualClock;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -355,14 +356,35 @@ class RegistryCtlTest {
     void onlyTheNamedCommandIsBuiltUnlessOthersMayBeListed() {
         assertThat(built("--dir", "watch", "--verbose", "-o=json", "discover", "register"))
                 .containsExactly("discover");
+        assertThat(built("kv", "--dir", "put", "get", "list")).containsExactly("kv", "kv get");
+        assertThat(built("kv", "--help", "get")).isEqualTo(built("kv", "gte")).isEqualTo(built("kv"));
         for (String line : List.of("--help discover", "help discover", "completion", "discovr watch", "--dir")) {
             assertThat(built(line.split(" "))).as(line).isEqualTo(built());
         }
     }
 
+    @Test
+    void everyCommandIsBuiltWithoutItsSiblings() {
+        List<String> all = built();
+        for (String command : all) {
+            assertThat(built(command.split(" ")))
+                    .as(command)
+                    .isEqualTo(all.stream()
+                            .filter(other -> List.of("help", "completion").contains(command)
+                                    || (command + ' ').startsWith(other + ' ')
+                                    || other.startsWith(command + ' '))
+                            .toList());
+        }
+    }
+
+    /** Returns the commands and subcommands that are constructed for the arguments. */
     private List<String> built(String... args) {
-        return List.copyOf(
-                RegistryCtl.commandLine(context(), args).getSubcommands().keySet());
+        List<String> names = new ArrayList<>();
+        RegistryCtl.commandLine(context(), args).getSubcommands().forEach((name, command) -> {
+            names.add(name);
+            command.getSubcommands().keySet().forEach(child -> names.add(name + ' ' + child));
+        });
+        return names;
     }
 
     private int run(String... args) {

@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.cli.testkit.RunningCommand;
+import io.serviceregistry.cli.testkit.SmallDisks;
 import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
+import io.serviceregistry.testkit.SmallDisk;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +33,7 @@ class TemplateClusterTest {
 
     @Test
     void updatesTheFileAfterAFailedReloadAndKeepsItDuringAnOutage() throws Exception {
-        Files.writeString(folder.resolve("in"), IDS, StandardCharsets.UTF_16);
+        Files.writeString(folder.resolve("in"), '\uFEFF' + IDS);
         EmbeddedRegistry registry = EmbeddedRegistry.start();
         try (registry;
                 RegistryClient client = RegistryClient.builder()
@@ -85,7 +86,7 @@ class TemplateClusterTest {
                         .awaitExit())
                 .isZero();
         assertThat(folder.resolve("all")).hasContent("odd=;pay=p1:80;");
-        Files.writeString(folder.resolve("in"), IDS, StandardCharsets.UTF_16);
+        Files.writeString(folder.resolve("in"), '\uFEFF' + IDS);
     }
 
     private void assertOnceRepeatsAReloadThatTimedOut(String address) {
@@ -98,6 +99,36 @@ class TemplateClusterTest {
         RunningCommand second = template(address, "out", "--once", "--timeout=1m", "--reload=true");
         assertThat(second.awaitExit()).isZero();
         assertThat(second.printed().out()).isEqualToIgnoringNewLines("reloaded");
+    }
+
+    @Test
+    void restoresAFileThatWasEditedOrDeletedOnceTheDiskHasSpace() throws Exception {
+        Files.writeString(folder.resolve("in"), "{{^service pay}}none{{/service}}");
+        Path out = folder.resolve("disk/out");
+        try (SmallDisk disk = SmallDisks.mountOrSkip(folder.resolve("disk"));
+                EmbeddedRegistry registry = EmbeddedRegistry.start();
+                RunningCommand template = template(registry.address(), "disk/out", "--reload=true")) {
+            awaitReloads(template, 1);
+
+            Files.writeString(out, "edit");
+            awaitReloads(template, 2);
+            assertThat(out).hasContent("none");
+
+            Files.move(out, out.resolveSibling("moved")); // frees no space
+            disk.fill();
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(template.printed().err()).contains("cannot write"));
+            disk.empty();
+            awaitReloads(template, 3);
+            assertThat(out).hasContent("none");
+        }
+    }
+
+    private static void awaitReloads(RunningCommand template, int count) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(template.printed().out().lines())
+                        .filteredOn(line -> line.endsWith("reloaded"))
+                        .hasSize(count));
     }
 
     @Test

@@ -6,23 +6,27 @@ import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.ClusterDiscovery;
-import io.serviceregistry.client.GrantRequest;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistryClient;
-import io.serviceregistry.client.Rule;
 import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.ServiceView;
-import io.serviceregistry.client.Token;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.federation.RemoteLink;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.client.internal.admin.Rules;
+import io.serviceregistry.client.internal.admin.Token;
 import io.serviceregistry.client.kv.KeyWatch;
+import io.serviceregistry.client.lock.DistributedLock;
 import io.serviceregistry.client.lock.LockSpec;
 import io.serviceregistry.client.lock.LockWatch;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.SeededProperty;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.RevokeGrantRequest;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
 import io.serviceregistry.testkit.TcpProxy;
@@ -36,6 +40,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.awaitility.core.ConditionFactory;
@@ -89,6 +94,7 @@ class CopyConvergenceClusterTest {
     private int changes;
     private KeyWatch keys;
     private LockWatch lock;
+    private Optional<DistributedLock> held = Optional.empty();
 
     @BeforeEach
     void startCluster() throws IOException {
@@ -137,7 +143,7 @@ class CopyConvergenceClusterTest {
 
     private void run(long seed, Fault... kinds) throws Exception {
         random = new Random(seed);
-        writer.setGrant(GrantRequest.of(reader, rules(FULL_GRANT)));
+        grantToReader(FULL_GRANT, reader.hash());
         changeData();
         List<String> addresses = proxies.stream()
                 .map(proxy -> PROXY_HOST + ':' + proxy.address().getPort())
@@ -186,17 +192,22 @@ class CopyConvergenceClusterTest {
         String node = nodes.ids().get(random.nextInt(3));
         switch (fault) {
             case NARROW_GRANT -> {
-                writer.setGrant(GrantRequest.of(reader.who(), rules(NARROW_GRANT)));
+                grantToReader(NARROW_GRANT, "");
                 changeData();
                 String marker = "cfg/orders/narrowed";
                 writer.kv().put(marker, "");
                 eventually().untilAsserted(() -> assertThat(keys.entries()).containsKey(marker));
-                writer.setGrant(GrantRequest.of(reader.who(), rules(FULL_GRANT)));
+                grantToReader(FULL_GRANT, "");
             }
             case REVOKE_GRANT -> {
-                writer.revokeGrant(reader.who());
+                AdminCalls.of(writer)
+                        .call(
+                                AccessServiceGrpc.getRevokeGrantMethod(),
+                                RevokeGrantRequest.newBuilder()
+                                        .setWho(reader.who())
+                                        .build());
                 changeData();
-                writer.setGrant(GrantRequest.of(reader, rules(FULL_GRANT)));
+                grantToReader(FULL_GRANT, reader.hash());
             }
             case RESTART_NODE -> {
                 nodes.kill(node);
@@ -223,7 +234,7 @@ class CopyConvergenceClusterTest {
             }
             case RECOVER -> {
                 Path backup = Files.createFile(directory.resolve("backup"));
-                writer.backup(backup, ReadOptions.linearizable(), (address, bytes) -> {});
+                AdminCalls.of(writer).backup(backup, ReadOptions.linearizable(), (address, bytes) -> {});
                 changeData();
                 nodes.ids().forEach(nodes::kill);
                 nodes.ids().forEach(id -> assertThat(nodes.recover(id, backup)).isZero());
@@ -252,9 +263,9 @@ class CopyConvergenceClusterTest {
         }
         writer.discover(ServiceQuery.of(CACHED)).instances().forEach(instance -> writer.deregister(instance.key()));
         writer.register(TrafficReader.instance(CACHED, number));
-        writer.locks().findHolder(LOCK).ifPresent(holder -> writer.locks().closeSession(holder.sessionId()));
-        assertThat(writer.locks().tryAcquire(LockSpec.of(LOCK).withTtl(Duration.ofMinutes(10)), CONVERGENCE))
-                .isPresent();
+        held.ifPresent(DistributedLock::close);
+        held = writer.locks().tryAcquire(LockSpec.of(LOCK).withTtl(Duration.ofMinutes(10)), CONVERGENCE);
+        assertThat(held).isPresent();
     }
 
     private void awaitConvergence(RegistryClient application, Map<String, TrafficReader> readers) {
@@ -288,13 +299,17 @@ class CopyConvergenceClusterTest {
     private void awaitCluster() {
         eventually().ignoreExceptions().untilAsserted(() -> {
             assertThat(nodes.addresses())
-                    .allMatch(address -> writer.status(address).ready());
+                    .allMatch(address -> AdminCalls.of(writer)
+                            .at(address)
+                            .call(AdminServiceGrpc.getStatusMethod())
+                            .getReady());
             writer.kv().put("ready", "");
         });
     }
 
-    private static List<Rule> rules(List<String> texts) {
-        return texts.stream().map(Rule::parse).toList();
+    private void grantToReader(List<String> rules, String tokenHash) {
+        var request = reader.grant(rules.stream().map(Rules::parse).toList()).setTokenHash(tokenHash);
+        AdminCalls.of(writer).call(AccessServiceGrpc.getSetGrantMethod(), request.build());
     }
 
     private static ConditionFactory eventually() {

@@ -12,14 +12,16 @@ import io.serviceregistry.cli.testkit.RunningCommand;
 import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.ClusterDiscovery;
+import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.InstanceWatch;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.ServiceView;
-import io.serviceregistry.client.Token;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.balance.Balancer;
 import io.serviceregistry.client.balance.Candidate;
+import io.serviceregistry.client.internal.admin.Token;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,7 +70,7 @@ final class ServiceCopies implements AutoCloseable {
 
     /** Starts every kind of copy that supports the choice of cluster, and returns their readers by name. */
     Map<String, TrafficReader> follow(ClusterChoice choice, List<String> services) throws IOException {
-        String option = choice.isFailover() ? "~failover" : choice.isNamed() ? "~cluster=" + choice.name() : "";
+        String option = templateOption(choice);
         String query = choice.isFailover() ? "?failover=true" : option.replace('~', '?');
         ClusterDiscovery discovery = client.discovery(choice);
         Map<String, ServiceView> views = new HashMap<>();
@@ -105,11 +107,49 @@ final class ServiceCopies implements AutoCloseable {
         return readers;
     }
 
+    /** Starts the readers that request only passing instances. The balancer has its default panic mode. */
+    Map<String, TrafficReader> followPassing(ClusterChoice choice, List<String> services) throws IOException {
+        String option = "~passing" + templateOption(choice);
+        ClusterDiscovery discovery = client.discovery(choice);
+        Map<String, ServiceView> views = new HashMap<>();
+        StringBuilder sections = new StringBuilder();
+        for (String service : services) {
+            views.put(service, discovery.view(ViewQuery.of(service).withPassingOnly()));
+            sections.append("{{#service " + service + option + "}}{{name}} {{address}}\n{{/service}}");
+        }
+        Map<String, TrafficReader> readers = new TreeMap<>();
+        readers.put(
+                TrafficReader.PASSING + "balancer",
+                service -> Balancer.over(views.get(service)::current).build().candidates().stream()
+                        .map(Candidate::instance)
+                        .toList());
+        readers.put(
+                TrafficReader.PASSING + "lookup",
+                service -> discovery
+                        .allInstances(ServiceQuery.of(service).withFilter(InstanceFilter.PASSING))
+                        .toList());
+        readers.put(
+                TrafficReader.PASSING + "agent",
+                service -> readAgent(service + '?' + option.substring(1).replace('~', '&')));
+        readers.put(TrafficReader.PASSING + "template", template(sections.toString()));
+        if (!choice.isFailover()) {
+            readers.put(
+                    TrafficReader.PASSING + "namespace template",
+                    template("{{#services " + option
+                            + "}}{{#instances}}{{name}} {{address}}\n{{/instances}}{{/services}}"));
+        }
+        return readers;
+    }
+
     @Override
     public void close() throws Exception {
         for (AutoCloseable resource : resources) {
             resource.close();
         }
+    }
+
+    private static String templateOption(ClusterChoice choice) {
+        return choice.isFailover() ? "~failover" : choice.isNamed() ? "~cluster=" + choice.name() : "";
     }
 
     private String readAgent(String target) throws IOException {

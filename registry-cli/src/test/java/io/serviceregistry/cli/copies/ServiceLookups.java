@@ -23,8 +23,6 @@ import javax.naming.directory.InitialDirContext;
 record ServiceLookups(RegistryClient client, String http, int dnsPort) {
     static final String CONSUL_PASSING = "Consul ?passing";
     static final String EUREKA = "Eureka";
-    static final String REST = "REST";
-    static final String PROMETHEUS = "Prometheus";
 
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -36,11 +34,11 @@ record ServiceLookups(RegistryClient client, String http, int dnsPort) {
         Map<String, TrafficReader> readers = new TreeMap<>();
         readers.put(
                 "gRPC",
-                service -> TrafficReader.called(client.discovery(choice)
+                service -> client.discovery(choice)
                         .discover(ServiceQuery.of(service))
                         .value()
-                        .instances()));
-        readers.put(REST, service -> get("/v1" + rest + "/namespaces/default/services/" + service + "/instances"));
+                        .instances());
+        readers.put("REST", service -> get("/v1" + rest + "/namespaces/default/services/" + service + "/instances"));
         readers.put("DNS", service -> resolve(service + domain + ".consul"));
         if (choice.isFailover()) {
             readers.put(
@@ -68,7 +66,7 @@ record ServiceLookups(RegistryClient client, String http, int dnsPort) {
             readers.put(
                     "simple API list",
                     service -> get("/services?format=addresses").path(service));
-            readers.put(PROMETHEUS, service -> get("/prometheus/sd?service=" + service));
+            readers.put("Prometheus", service -> get("/prometheus/sd?service=" + service));
             readers.put(
                     EUREKA,
                     service -> get("/eureka/apps/" + service).findParents("ipAddr").stream()

@@ -17,6 +17,9 @@ import java.util.stream.Collectors;
 interface TrafficReader {
     Pattern ADDRESS = Pattern.compile("192\\.0\\.2\\.(\\d+)");
 
+    /** The start of the names of the readers that request only passing instances. */
+    String PASSING = "passing ";
+
     /** Returns any value whose text contains exactly the addresses that get traffic. */
     Object read(String service) throws Exception;
 

@@ -36,20 +36,19 @@ class TrafficRuleClusterTest {
      *
      * @param states one letter for each instance: Up, Warning, Critical, Drained, eXpired or Gone
      * @param traffic the instances that get traffic
-     * @param healthy the instances that count as healthy
      */
-    private record Row(String name, String states, Set<Integer> traffic, Set<Integer> healthy) {
-        Row(String name, String states, Set<Integer> traffic) {
-            this(name, states, traffic, traffic);
-        }
-
+    private record Row(String name, String states, Set<Integer> traffic) {
         String service(String cluster) {
             return "traffic-" + cluster + '-' + name;
         }
 
         Set<Integer> expectedIn(String reader) {
+            if (reader.startsWith(TrafficReader.PASSING)) {
+                return traffic.stream()
+                        .filter(number -> states.charAt(number - 1) == 'U')
+                        .collect(Collectors.toSet());
+            }
             return switch (reader) {
-                case ServiceLookups.REST, ServiceLookups.PROMETHEUS -> healthy;
                 case ServiceLookups.CONSUL_PASSING ->
                     traffic.stream()
                             .filter(number -> states.charAt(number - 1) != 'W')
@@ -65,8 +64,7 @@ class TrafficRuleClusterTest {
             new Row("critical", "UC", first(1)),
             new Row("drained", "UD", first(1)),
             new Row("expired", "UUX", first(2)),
-            new Row("quarter-alive", "UUXXXXXX", first(2), first(8)),
-            new Row("few-alive", "UXXXXX", first(6)),
+            new Row("few-alive", "UXXXXX", first(1)),
             new Row("none-alive", "XXXXX", first(5)),
             new Row("last-critical", "C", first(0)),
             new Row("last-drained", "D", first(0)),
@@ -99,6 +97,9 @@ class TrafficRuleClusterTest {
                     Map<String, TrafficReader> readers = copies.follow(
                             choice,
                             TABLE.stream().map(row -> row.service(cluster)).toList());
+                    readers.putAll(copies.followPassing(
+                            choice,
+                            TABLE.stream().map(row -> row.service(cluster)).toList()));
                     readers.putAll(lookups.of(choice));
                     columns.add(new Column(cluster, choice, readers));
                 }

@@ -28,7 +28,8 @@ class DefinitionFileWatcherTest {
 
     @Test
     void theExamplesAreValidAndShowEveryKindOfCheck() {
-        InstanceDefinitionSet examples = new DefinitionFileWatcher(Path.of("../cluster-config/agent")).definitions();
+        InstanceDefinitionSet examples =
+                new DefinitionFileWatcher(Path.of("../cluster-config/agent"), "default").definitions();
 
         assertThat(examples.errors()).isEmpty();
         // These files can define neither a fixed result, which comes from Docker's HEALTHCHECK, nor an alias of a
@@ -49,7 +50,7 @@ class DefinitionFileWatcherTest {
         id: a b | visible ASCII
         zone: a: b | mapping values are not allowed
         zone: a:\u00a0b: c | line 4 has the invisible character U+00A0
-        zone: *other | is a reference
+        zone: *other | an unknown reference
         service: again | Duplicate field
         endpoints: [] | either endpoint or endpoints
         check: {tcp: '', http: /} | exactly one of
@@ -70,6 +71,8 @@ class DefinitionFileWatcherTest {
         check: {http: /, headers: {Authorization: Bearer $TOKEN}} | nothing is expanded
         metadata: {version: '${VERSION}'} | nothing is expanded
         check: {command: ~} | a program
+        exclusive-tag: Primary | 1 to 63 characters
+        check: {tcp: '', exclusive-tag: a.b} | 1 to 63 characters
         tags: a,b | a list in brackets
         check: {command: []} | a program
         check: {alias: {service: web}} | an alias of itself
@@ -78,7 +81,7 @@ class DefinitionFileWatcherTest {
     void errorNamesFileLineAndRule(String line, String rule) throws IOException {
         Path file = write("web.yaml", WEB + "  " + line);
 
-        assertThat(new DefinitionFileWatcher(file).definitions().errors())
+        assertThat(new DefinitionFileWatcher(file, "default").definitions().errors())
                 .singleElement()
                 .asString()
                 .startsWith(file + ":4: ")
@@ -86,15 +89,50 @@ class DefinitionFileWatcherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void preservesValuesInAnyEncodingAndLineEnding(String charset) throws IOException {
+    @CsvSource({"UTF-16, 1", "UTF-16LE, 1", "ISO-8859-1, 4"})
+    void aFileInAnotherEncodingIsAnError(Charset charset, int line) throws IOException {
+        Path file = Files.writeString(folder.resolve("web.yaml"), WEB + "  metadata: {by: Müller}", charset);
+
+        assertThat(new DefinitionFileWatcher(file, "default").definitions().errors())
+                .singleElement()
+                .asString()
+                .contains(file.toString(), "line " + line + " is not UTF-8");
+    }
+
+    @Test
+    void theTagsOfChecksCountTowardTheLimit() throws IOException {
+        Path file = write(
+                "web.yaml", WEB + "  exclusive-tags: [a, b, c, d, e, f, g, h]\n  check: {ttl: 1s, exclusive-tag: i}");
+
+        assertThat(new DefinitionFileWatcher(file, "default").definitions().errors())
+                .singleElement()
+                .asString()
+                .contains("too many tags");
+    }
+
+    @Test
+    void aTruncatedJsonFileNamesTheOpenBracket() throws IOException {
+        Path file = write("web.json", "{\"services\":\n[");
+
+        assertThat(new DefinitionFileWatcher(file, "default").definitions().errors())
+                .singleElement()
+                .asString()
+                .contains("at line 2, column 1)")
+                .doesNotContain("Source");
+    }
+
+    @Test
+    void preservesValuesWithAByteOrderMarkAndCrlf() throws IOException {
         String text =
                 "\uFEFF" + WEB + "  Remove_After: Never\n  metadata: {Version: 1.10, land: no, by: Müller}\n---\n";
-        Files.writeString(folder.resolve("WEB.YML"), text.replace("\n", "\r\n"), Charset.forName(charset));
+        Files.writeString(folder.resolve("WEB.YML"), text.replace("\n", "\r\n"));
 
-        assertThat(new DefinitionFileWatcher(folder).definitions().instances().values())
+        assertThat(new DefinitionFileWatcher(folder, "default")
+                        .definitions()
+                        .instances()
+                        .values())
                 .extracting(InstanceDefinition::spec)
-                .containsExactly(InstanceSpec.of("web", "web_1:80", "http://web_1")
+                .containsExactly(InstanceSpec.of("default/web", "web_1:80", "http://web_1")
                         .withMetadata(Map.of("Version", "1.10", "land", "no", "by", "Müller"))
                         .withLease(LeasePolicy.DEFAULT.withoutRemoval()));
     }
@@ -103,7 +141,7 @@ class DefinitionFileWatcherTest {
     @ValueSource(strings = {"", "services:", "services: [", "\0", "services: []\n---\nservices: []"})
     void invalidFileKeepsItsLastValidVersionAndBlocksNoOther(String bad) throws IOException {
         write("web.yaml", WEB);
-        DefinitionFileWatcher files = new DefinitionFileWatcher(folder);
+        DefinitionFileWatcher files = new DefinitionFileWatcher(folder, "default");
         write("web.yaml", bad);
         write("web.yaml~", "of an editor");
         write("db.json", "{\n\t\"services\": [{\"service\": \"db\", \"id\": 1}]}");
@@ -125,18 +163,18 @@ class DefinitionFileWatcherTest {
                 "check: {http: /, tcp: null, headers: null}"
             })
     void nullEqualsAnAbsentKey(String line) throws IOException {
-        assertThat(new DefinitionFileWatcher(write("web.yaml", WEB + "  " + line))
+        assertThat(new DefinitionFileWatcher(write("web.yaml", WEB + "  " + line), "default")
                         .definitions()
                         .instances()
                         .values())
                 .extracting(InstanceDefinition::spec)
-                .containsExactly(InstanceSpec.of("web", "web_1:80", "http://web_1"));
+                .containsExactly(InstanceSpec.of("default/web", "web_1:80", "http://web_1"));
     }
 
     @Test
     void fileIsRemovedOnlyAfterTwoPollsMissIt() throws IOException {
         Path file = write("web.yaml", WEB);
-        DefinitionFileWatcher files = new DefinitionFileWatcher(folder);
+        DefinitionFileWatcher files = new DefinitionFileWatcher(folder, "default");
         Files.delete(file);
 
         assertThat(files.poll()).isFalse();
@@ -148,7 +186,7 @@ class DefinitionFileWatcherTest {
     void missingFolderDeregistersNothing() throws IOException {
         Path inner = Files.createDirectory(folder.resolve("inner"));
         write("inner/web.yaml", WEB);
-        DefinitionFileWatcher files = new DefinitionFileWatcher(inner);
+        DefinitionFileWatcher files = new DefinitionFileWatcher(inner, "default");
         Path away = Files.move(inner, folder.resolve("away"));
 
         assertThat(pollTwice(files).instances()).hasSize(1);
@@ -160,7 +198,7 @@ class DefinitionFileWatcherTest {
     @Test
     void copyOfAFileDoesNotOverrideTheOriginal() throws IOException {
         Path original = write("web.yaml", WEB);
-        DefinitionFileWatcher files = new DefinitionFileWatcher(folder);
+        DefinitionFileWatcher files = new DefinitionFileWatcher(folder, "default");
         write("copy.yaml", WEB);
         assertThat(pollTwice(files).errors()).singleElement().asString().contains("already defined by " + original);
 
@@ -175,7 +213,7 @@ class DefinitionFileWatcherTest {
         }
         Path original = write("web.yaml", WEB);
 
-        assertThat(new DefinitionFileWatcher(folder).definitions().errors())
+        assertThat(new DefinitionFileWatcher(folder, "default").definitions().errors())
                 .hasSize(4)
                 .allSatisfy(error -> assertThat(error).contains("already defined by " + original));
     }
@@ -186,7 +224,7 @@ class DefinitionFileWatcherTest {
             write(name, WEB);
         }
         String skipped = "skipped web.conf, web.hcl, web.yaml.txt (expected: *.yaml";
-        DefinitionFileWatcher files = new DefinitionFileWatcher(folder);
+        DefinitionFileWatcher files = new DefinitionFileWatcher(folder, "default");
         assertThat(files.definitions().errors()).singleElement().asString().contains(skipped, "docs/guides/migrate.md");
 
         write("web.yaml", WEB);
@@ -197,7 +235,7 @@ class DefinitionFileWatcherTest {
     @ParameterizedTest
     @ValueSource(strings = {"{\"service\": {\"name\": \"web\"}}", "{\"Services\": [{\"Name\": \"web\"}]}"})
     void aServiceFileOfConsulIsRecognized(String json) throws IOException {
-        assertThat(new DefinitionFileWatcher(write("web.json", json))
+        assertThat(new DefinitionFileWatcher(write("web.json", json), "default")
                         .definitions()
                         .errors())
                 .singleElement()
@@ -214,7 +252,7 @@ class DefinitionFileWatcherTest {
         metadata: {a: null} | is read as an empty string
         """)
     void warnsAboutSuspiciousValues(String line, String warning) throws IOException {
-        DefinitionFileWatcher files = new DefinitionFileWatcher(write("web.yaml", WEB + "  " + line));
+        DefinitionFileWatcher files = new DefinitionFileWatcher(write("web.yaml", WEB + "  " + line), "default");
 
         assertThat(files.definitions().errors()).isEmpty();
         assertThat(files.warnings()).singleElement().asString().contains("web.yaml:4: ", warning);
@@ -226,7 +264,7 @@ class DefinitionFileWatcherTest {
                   metadata: {price: $5, hash: $2a$10$N9qo8, pattern: ^a$, version: !!str 1}
                   tags: ["a=b,c"]
                   checks: [{http: /$metadata}, {command: test -d $HOME}, {command: [sh, -c, test -d $HOME]}]
-                """));
+                """), "default");
 
         assertThat(files.definitions().errors()).isEmpty();
         assertThat(files.warnings()).isEmpty();
@@ -236,7 +274,10 @@ class DefinitionFileWatcherTest {
     void valuesThatEarlierReleasesAcceptedStayInForceAsTyped() throws IOException {
         Path file = write("web.yaml", WEB + "  id: web-$HOSTNAME\n  check: {command: [ls, ~, null]}");
 
-        assertThat(new DefinitionFileWatcher(file).definitions().instances().values())
+        assertThat(new DefinitionFileWatcher(file, "default")
+                        .definitions()
+                        .instances()
+                        .values())
                 .singleElement()
                 .satisfies(web -> {
                     assertThat(web.key().toString()).endsWith("web-$HOSTNAME");
@@ -259,7 +300,7 @@ class DefinitionFileWatcherTest {
         write("token.yaml", "SECRET");
         write("web.json", "{\"services\": SECRET}");
 
-        assertThat(new DefinitionFileWatcher(folder).definitions().errors())
+        assertThat(new DefinitionFileWatcher(folder, "default").definitions().errors())
                 .hasSize(3)
                 .noneMatch(error -> error.contains("SECRET"));
     }

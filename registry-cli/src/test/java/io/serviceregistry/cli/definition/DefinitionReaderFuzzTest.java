@@ -34,7 +34,7 @@ class DefinitionReaderFuzzTest {
                 getClass(),
                 YAML,
                 DefinitionException.class,
-                text -> DefinitionReader.ofFile(Path.of("web.yaml"), text, new DefinitionLinter()));
+                text -> DefinitionReader.ofFile(Path.of("web.yaml"), text, "default", new DefinitionLinter()));
     }
 
     @Test
@@ -43,6 +43,6 @@ class DefinitionReaderFuzzTest {
                 getClass(),
                 JSON,
                 DefinitionException.class,
-                text -> DefinitionReader.ofFile(Path.of("web.json"), text, new DefinitionLinter()));
+                text -> DefinitionReader.ofFile(Path.of("web.json"), text, "default", new DefinitionLinter()));
     }
 }

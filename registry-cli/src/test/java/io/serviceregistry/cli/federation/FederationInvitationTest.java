@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.serviceregistry.cli.certs.CaBundle;
-import io.serviceregistry.client.Token;
 import io.serviceregistry.client.federation.RemoteLink;
+import io.serviceregistry.client.internal.admin.Token;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -53,6 +53,7 @@ public final class FakeKubeApiServer implements AutoCloseable {
     private long version = 1;
     private long compactedAt;
     private volatile @Nullable Fault fault;
+    private volatile String retryAfter = "";
     private volatile boolean silent;
     private volatile Predicate<String> hanging = request -> false;
     private volatile String systemUid = "";
@@ -89,6 +90,7 @@ public final class FakeKubeApiServer implements AutoCloseable {
         objects.put(key(object), object);
     }
 
+    /** Deletes an object. Outside the namespace {@code shop}, its name has the form {@code NAMESPACE/NAME}. */
     public synchronized boolean delete(String kind, String name) {
         ObjectNode removed = objects.remove(kind + '/' + name);
         if (removed != null) {
@@ -117,6 +119,11 @@ public final class FakeKubeApiServer implements AutoCloseable {
         compactedAt = ++version; // also expires a watch that is just being opened
         watches.forEach(watch -> watch.lines().add(END));
         watches.clear();
+    }
+
+    /** Sets the header {@code Retry-After} of the faults. */
+    public void setRetryAfter(String value) {
+        retryAfter = value;
     }
 
     /** Sets the uid of the namespace {@code kube-system}. If it is empty, reading the namespace is forbidden. */
@@ -165,6 +172,9 @@ public final class FakeKubeApiServer implements AutoCloseable {
             }
             Fault current = fault;
             if (current != null && current.uri().test(uri)) {
+                if (!retryAfter.isEmpty()) {
+                    exchange.getResponseHeaders().set("Retry-After", retryAfter);
+                }
                 respond(exchange, current.status(), current.body().replace('\'', '"'));
             } else if (path.matches()) {
                 String kind = switch (path.group(1)) {
@@ -258,7 +268,11 @@ public final class FakeKubeApiServer implements AutoCloseable {
     }
 
     private static String key(JsonNode object) {
-        return object.path("kind").asText() + '/' + object.at("/metadata/name").asText();
+        String namespace = object.at("/metadata/namespace").asText("shop");
+        return object.path("kind").asText()
+                + '/'
+                + (namespace.equals("shop") ? "" : namespace + '/')
+                + object.at("/metadata/name").asText();
     }
 
     private static long parameter(String uri, String name) {

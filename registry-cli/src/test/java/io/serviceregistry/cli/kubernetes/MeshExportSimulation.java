@@ -183,7 +183,7 @@ class MeshExportSimulation {
         }
 
         private InstanceKey newKey() {
-            return InstanceKey.of("orders", "o" + random.nextInt(10) + '-' + registrations++);
+            return InstanceKey.of("default/orders", "o" + random.nextInt(10) + '-' + registrations++);
         }
 
         private String randomHost() {

@@ -48,6 +48,24 @@ class MeshExportTest {
     }
 
     @Test
+    void theOldEndpointsRemainWhileTheNewOnesCannotBeWritten() {
+        bridge.register(order(1, 80), UP);
+        start();
+        kube.outcome = object -> object.toString().contains("192.0.2.2") ? Outcome.UNAVAILABLE : Outcome.STORED;
+        bridge.register(order(2, 81), UP);
+        bridge.register(order(1, 80), DRAINING);
+        run(8);
+        assertThat(bridge.listed(KubeResource.ENDPOINT_SLICES)).singleElement().matches(ListedSocket::ready);
+
+        kube.outcome = object -> Outcome.STORED;
+        run(3);
+        assertThat(bridge.listed(KubeResource.ENDPOINT_SLICES))
+                .filteredOn(ListedSocket::ready)
+                .map(ListedSocket::toString)
+                .containsExactly("http@192.0.2.2:81");
+    }
+
+    @Test
     void aBridgeThatLagsSaysSoUntilItHasCaughtUp() {
         bridge.register(order(1, 80), UP);
         start();
@@ -246,6 +264,6 @@ class MeshExportTest {
     }
 
     private static InstanceSpec spec(String id, String socket) {
-        return InstanceSpec.of(InstanceKey.of("orders", id)).withEndpoint("http", "http://" + socket);
+        return InstanceSpec.of(InstanceKey.of("default/orders", id)).withEndpoint("http", "http://" + socket);
     }
 }

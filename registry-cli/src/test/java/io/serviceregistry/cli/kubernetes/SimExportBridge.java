@@ -108,7 +108,23 @@ final class SimExportBridge {
         boolean healthy = status == EffectiveStatus.UP;
         change(
                 spec.key(),
-                new Instance(spec, 1, status, false, healthy, null, 1, 1, 0, 0, ChangeReason.REGISTERED, 0, 0, null));
+                new Instance(
+                        spec,
+                        1,
+                        status,
+                        false,
+                        healthy,
+                        null,
+                        1,
+                        1,
+                        0,
+                        0,
+                        ChangeReason.REGISTERED,
+                        0,
+                        0,
+                        null,
+                        0,
+                        null));
     }
 
     void deregister(InstanceKey key) {

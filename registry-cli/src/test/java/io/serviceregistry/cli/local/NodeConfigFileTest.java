@@ -46,7 +46,6 @@ class NodeConfigFileTest {
                 dns: {enabled: true, port: 8612}
                 consul: {enabled: true, port: 8512}
                 eureka: {enabled: true, port: 8772}
-                kv: {enabled: true}
                 xds: {enabled: true}
                 """);
     }

@@ -8,15 +8,29 @@ import io.serviceregistry.cli.testkit.ResponseFixtures;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.ReportedStatus;
 import java.lang.reflect.RecordComponent;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Fails if the JSON or text output of an instance omits a field of its spec, including one that is added later. */
 class InstanceFieldsTest {
     private static final Instance FULL = ResponseFixtures.fullInstance();
-    private static final InstanceSpec OTHER =
-            InstanceSpec.of(InstanceKey.of("orders", "o1")).withWeight(7).withStatus(ReportedStatus.DOWN);
+    private static final InstanceSpec OTHER = new InstanceSpec(
+            InstanceKey.of("default/orders", "o1"),
+            List.of(),
+            Map.of(),
+            Set.of(),
+            "",
+            7,
+            ReportedStatus.DOWN,
+            List.of(),
+            LeasePolicy.DEFAULT,
+            Set.of("primary"),
+            Set.of("leader"));
 
     @Test
     void everyFieldOfTheSpecChangesTheOutput() throws ReflectiveOperationException {

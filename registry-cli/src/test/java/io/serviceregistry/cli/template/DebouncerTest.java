@@ -23,6 +23,16 @@ class DebouncerTest {
     }
 
     @Test
+    void anUnchangedValueIsDueAgainButNeverInterruptsAQuietPeriod() {
+        long delay = Debouncer.RETRY_DELAY.toNanos();
+        assertThat(period.isDue('a', 0)).isTrue();
+
+        assertThat(period.isDue('a', delay - 1)).isFalse();
+        assertThat(period.isDue('a', delay)).isTrue();
+        assertThat(period.isDue('b', 2 * delay)).isFalse();
+    }
+
+    @Test
     void retryMakesAnUnchangedValueDueAgain() {
         assertThat(period.isDue('a', 0)).isTrue();
         period.retry(0);

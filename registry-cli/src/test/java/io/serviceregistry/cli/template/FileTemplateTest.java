@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FileTemplateTest {
-    private static final InstanceSpec P1 = InstanceSpec.of("pay", "p1", "http://10.0.0.1");
+    private static final InstanceSpec P1 = InstanceSpec.of("default/pay", "p1", "http://10.0.0.1");
 
     private final List<String> warnings = new ArrayList<>();
 
@@ -55,7 +56,7 @@ class FileTemplateTest {
         "http://3com.example., 3com.example.:80 false"
     })
     void addressHasOnlyHostAndPort(String uri, String expected) {
-        assertThat(renderEach("{{address}} {{ip}}", InstanceSpec.of("pay", "p", uri)))
+        assertThat(renderEach("{{address}} {{ip}}", InstanceSpec.of("default/pay", "p", uri)))
                 .isEqualTo(expected);
     }
 
@@ -80,8 +81,8 @@ class FileTemplateTest {
                 "a123456789b123456789c123456789d123456789e123456789f123456789g123.example"
             })
     void skipsAnUnusableHostWithAWarning(String host) {
-        InstanceSpec odd =
-                InstanceSpec.of("pay", "odd", "http://user:secret@" + host).withWeight(1_000_000);
+        InstanceSpec odd = InstanceSpec.of("default/pay", "odd", "http://user:secret@" + host)
+                .withWeight(1_000_000);
 
         assertThat(renderEach("{{address}} {{weight256}}", odd, P1)).isEqualTo("10.0.0.1:80 100");
         assertThat(warnings)
@@ -95,7 +96,8 @@ class FileTemplateTest {
     @CsvSource({"https, tls", "HTTPS, tls", "grpcs, tls", "wss, tls", "http, plain", "grpc, plain"})
     void tlsSectionFollowsTheSchemeOfEachEndpoint(String scheme, String expected) {
         String section = "{{#tls}}tls{{/tls}}{{^tls}}plain{{/tls}}";
-        InstanceSpec spec = InstanceSpec.of("pay", "p", scheme + "://h:1").withEndpoint("admin", "http://h:2");
+        InstanceSpec spec =
+                InstanceSpec.of("default/pay", "p", scheme + "://h:1").withEndpoint("admin", "http://h:2");
 
         assertThat(renderEach(section + " {{#endpoint.admin}}" + section + "{{/endpoint.admin}}", spec))
                 .isEqualTo(expected + " plain");
@@ -105,7 +107,8 @@ class FileTemplateTest {
     void endpointNamedIpReplacesAnUnusableHost() {
         assertThat(renderEach(
                         "{{address}}",
-                        InstanceSpec.of("pay", "p", "http://123456789012").withEndpoint("ip", "http://10.0.0.2")))
+                        InstanceSpec.of("default/pay", "p", "http://123456789012")
+                                .withEndpoint("ip", "http://10.0.0.2")))
                 .isEqualTo("10.0.0.2:80");
     }
 
@@ -116,13 +119,46 @@ class FileTemplateTest {
                 "{{#services shop/ zone=a}}{{name}}:{{#instances}}{{name}}/{{id}}{{/instances}}{{^instances}}none{{/instances}} {{/services}}",
                 "");
         TemplateSectionInstances selection = new TemplateSectionInstances(
-                List.of(P1.key(), InstanceKey.of("down", "1"), InstanceKey.of("Pay", "1")), List.of(P1), "east", false);
+                List.of(P1.key(), InstanceKey.of("default/down", "1"), InstanceKey.of("default/Pay", "1")),
+                List.of(P1),
+                "east",
+                false);
 
         assertThat(template.queries())
                 .containsExactly(new TemplateSectionQuery(
                         ViewQuery.of("").inNamespace("shop").withSelector("zone=a"), ClusterChoice.DEFAULT));
         assertThat(template.render(query -> selection, warnings::add)).isEqualTo("down:none pay:pay/p1 ");
         assertThat(warnings).singleElement().asString().contains("default/Pay");
+    }
+
+    @Test
+    void servicesSectionRendersAndWarnsAfterEachChangeAsANewTemplateDoes() {
+        String text = "{{#services */}}{{namespace}}/{{name}} {{cluster}} {{stale}}"
+                + "{{#instances}} {{address}} {{weight256}} {{stale}}{{/instances}};{{/services}}";
+        List<InstanceSpec> candidates = List.of(
+                P1,
+                InstanceSpec.of("pay", "p2", "http://10.0.0.2").withWeight(1_000),
+                InstanceSpec.of("pay", "p2", "http://10.0.0.3"),
+                InstanceSpec.of("Pay", "p1", "http://10.0.0.4"),
+                InstanceSpec.of("shop/pay", "p1", "http://10.0.0.5"),
+                InstanceSpec.of("odd", "o1", "http://a..b"));
+        FileTemplate template = new FileTemplate("t", text, "");
+        Random random = new Random(1);
+        for (int change = 0; change < 200; change++) {
+            List<InstanceSpec> registered =
+                    candidates.stream().filter(any -> random.nextInt(5) > 0).toList();
+            TemplateSectionInstances selection = new TemplateSectionInstances(
+                    registered.stream().map(InstanceSpec::key).toList(),
+                    registered.stream().filter(any -> random.nextInt(5) > 0).toList(),
+                    random.nextInt(10) > 0 ? "east" : "west",
+                    random.nextInt(10) == 0);
+            List<String> expectedWarnings = new ArrayList<>();
+            warnings.clear();
+
+            assertThat(template.render(query -> selection, warnings::add))
+                    .isEqualTo(new FileTemplate("t", text, "").render(query -> selection, expectedWarnings::add));
+            assertThat(warnings).isEqualTo(expectedWarnings);
+        }
     }
 
     @ParameterizedTest
@@ -137,7 +173,7 @@ class FileTemplateTest {
             })
     void sanitizesRegistrantTextInEveryKindOfTag(String tag) {
         String text = "x;}\r\ninclude /etc/* #\"'$a`\\" + "y".repeat(5_000);
-        InstanceSpec spec = InstanceSpec.of("pay", text, "http://h")
+        InstanceSpec spec = InstanceSpec.of("default/pay", text, "http://h")
                 .withMetadata(Map.of("a.b", text))
                 .withTags(Set.of(text));
 
@@ -203,6 +239,21 @@ class FileTemplateTest {
                 .hasMessageContaining(message);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{{range service \"web\"}}server {{.Address}}:{{.Port}};{{end}}",
+                "{{- with secret \"db\" -}}{{ .Data.password }}{{- end -}}",
+                "{{/* upstreams */}}",
+                "{{ $name := env \"NAME\" }}",
+                "max = {{ keyOrDefault \"limits/max\" \"5\" }}"
+            })
+    void namesTheSyntaxOfConsulTemplate(String text) {
+        assertThatThrownBy(() -> new FileTemplate("t", "# first line\n" + text, ""))
+                .isInstanceOf(CliException.class)
+                .hasMessageContaining("t: line 2 has the Go template syntax of consul-template");
+    }
+
     @Test
     void bracesOfOtherLanguagesStayText() {
         assertThat(renderEach("{\"a\":{\"p\":{{port}} }} t = {x={y}} {{! {{port} }}${host}", P1))
@@ -221,11 +272,11 @@ class FileTemplateTest {
 
         assertThat(template.queries())
                 .containsExactly(
-                        new TemplateSectionQuery(ViewQuery.of("a"), ClusterChoice.named("west")),
+                        new TemplateSectionQuery(ViewQuery.of("default/a"), ClusterChoice.named("west")),
                         new TemplateSectionQuery(
                                 ViewQuery.of("b").inNamespace("eu").withSelector("zone=a"), ClusterChoice.failover(1)),
-                        new TemplateSectionQuery(ViewQuery.of("c"), ClusterChoice.failover(3)),
-                        new TemplateSectionQuery(ViewQuery.of(""), ClusterChoice.named("west")),
+                        new TemplateSectionQuery(ViewQuery.of("default/c"), ClusterChoice.failover(3)),
+                        new TemplateSectionQuery(ViewQuery.of("").inNamespace("default"), ClusterChoice.named("west")),
                         new TemplateSectionQuery(
                                 ViewQuery.of("").inNamespace("eu").withSelector("canary"),
                                 ClusterChoice.named("north")));
@@ -277,7 +328,9 @@ class FileTemplateTest {
 
     @Test
     void limitsTheWorkAndTheOutputOfNestedSections() {
-        InstanceSpec[] two = {InstanceSpec.of("pay", "1", "http://h:1"), InstanceSpec.of("pay", "2", "http://h:2")};
+        InstanceSpec[] two = {
+            InstanceSpec.of("default/pay", "1", "http://h:1"), InstanceSpec.of("default/pay", "2", "http://h:2")
+        };
         String open = "{{#service pay}}".repeat(40);
         String close = "{{/service pay}}".repeat(40);
 

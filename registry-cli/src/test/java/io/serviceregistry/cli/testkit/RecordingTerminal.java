@@ -34,6 +34,10 @@ public final class RecordingTerminal {
         return out.toString(StandardCharsets.UTF_8);
     }
 
+    public byte[] outBytes() {
+        return out.toByteArray();
+    }
+
     /** Returns the captured standard error. */
     public String err() {
         return err.toString(StandardCharsets.UTF_8);

@@ -12,12 +12,15 @@ import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.NodeRole;
-import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.ServiceInstances;
-import io.serviceregistry.client.StateAgreement;
 import io.serviceregistry.client.StatusOverride;
+import io.serviceregistry.proto.v1.AccessMode;
+import io.serviceregistry.proto.v1.ResponseHeader;
+import io.serviceregistry.proto.v1.StatusResponse;
+import io.serviceregistry.proto.v1.TlsMode;
+import io.serviceregistry.proto.v1.TlsStatus;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,20 +44,25 @@ public final class ResponseFixtures {
     /** Returns a single-page discovery result for the service "payments". */
     public static ServiceInstances found(List<Instance> instances, @Nullable EmptyReason whyEmpty, int total) {
         return new ServiceInstances(
-                header(), "payments", instances, whyEmpty, false, total, instances.size(), false, "");
+                header(), "payments", instances, whyEmpty, false, total, instances.size(), false, "", List.of());
     }
 
     /** Returns one page of a discovery result for the service "payments". */
     public static ServiceInstances page(
             List<Instance> instances, int total, int matching, boolean spilledOver, String nextPageToken) {
         return new ServiceInstances(
-                header(), "payments", instances, null, false, total, matching, spilledOver, nextPageToken);
+                header(), "payments", instances, null, false, total, matching, spilledOver, nextPageToken, List.of());
     }
 
     /** Returns an instance in status UP that has endpoints, metadata, a tag and a health check. */
     public static Instance fullInstance() {
+        return fullInstance(fullSpec());
+    }
+
+    /** Returns the instance of {@link #fullInstance()} with another spec. */
+    public static Instance fullInstance(InstanceSpec spec) {
         return new Instance(
-                fullSpec(),
+                spec,
                 12,
                 EffectiveStatus.UP,
                 false,
@@ -67,10 +75,12 @@ public final class ResponseFixtures {
                 ChangeReason.UPDATED,
                 1,
                 340,
-                Duration.ofMillis(299_400));
+                Duration.ofMillis(299_400),
+                0,
+                null);
     }
 
-    /** Returns the instance of {@link #fullInstance} with a DRAINING status override. */
+    /** Returns the instance of {@link #fullInstance()} with a DRAINING status override. */
     public static Instance overriddenInstance() {
         return new Instance(
                 fullSpec(),
@@ -83,7 +93,8 @@ public final class ResponseFixtures {
                         EffectiveStatus.DRAINING,
                         "disk swap",
                         "ana",
-                        180_000),
+                        180_000,
+                        ""),
                 7,
                 9,
                 100_000,
@@ -91,13 +102,15 @@ public final class ResponseFixtures {
                 ChangeReason.OVERRIDDEN,
                 0,
                 0,
-                Duration.ofMillis(4_300));
+                Duration.ofMillis(4_300),
+                0,
+                null);
     }
 
     /** Returns an expired instance that has only a key. */
     public static Instance lapsedInstance(String id) {
         return new Instance(
-                InstanceSpec.of(InstanceKey.of("payments", id)),
+                InstanceSpec.of(InstanceKey.of("default/payments", id)),
                 13,
                 EffectiveStatus.LAPSED,
                 false,
@@ -110,12 +123,14 @@ public final class ResponseFixtures {
                 ChangeReason.LAPSED,
                 1,
                 0,
+                null,
+                0,
                 null);
     }
 
     private static InstanceSpec fullSpec() {
         return new InstanceSpec(
-                InstanceKey.of("payments", "p1"),
+                InstanceKey.of("default/payments", "p1"),
                 List.of(new Endpoint("http", "http://127.0.0.1:8001"), Endpoint.of("grpc://127.0.0.1:9001")),
                 Map.of("version", "2"),
                 new LinkedHashSet<>(List.of("canary")),
@@ -127,52 +142,40 @@ public final class ResponseFixtures {
     }
 
     /** Returns the status of a ready node. */
-    public static NodeStatus status(String node, NodeRole role, String leader, long logIndex, String digest) {
-        return status(node, role, leader, logIndex, digest, new StateAgreement(40, 40, List.of(), null));
-    }
-
-    /** Returns the status of a ready node with the given consistency check result. */
-    public static NodeStatus status(
-            String node, NodeRole role, String leader, long logIndex, String digest, StateAgreement agreement) {
-        return new NodeStatus(
-                header(node, role, leader, logIndex, 9),
-                "0.1.0",
-                true,
-                "",
-                3,
-                logIndex,
-                digest,
-                2,
-                2,
-                1,
-                List.of(),
-                Duration.ofSeconds(75),
-                0,
-                Duration.ZERO,
-                agreement,
-                1,
-                2);
+    public static StatusResponse status(
+            String node, io.serviceregistry.proto.v1.NodeRole role, String leader, long logIndex, String digest) {
+        return StatusResponse.newBuilder()
+                .setHeader(ResponseHeader.newBuilder()
+                        .setClusterId("local")
+                        .setNodeId(node)
+                        .setRole(role)
+                        .setLeaderId(leader)
+                        .setRevision(9)
+                        .setLogIndex(logIndex)
+                        .setRegistryTimeMillis(120_000))
+                .setVersion("0.1.0")
+                .setReady(true)
+                .setTerm(3)
+                .setCommitIndex(logIndex)
+                .setStateDigest(digest)
+                .setInstances(2)
+                .setLeases(2)
+                .setServices(1)
+                .setUptimeMillis(75_000)
+                .setComparedIndex(40)
+                .setAgreedIndex(40)
+                .setFeatureLevel(1)
+                .setSupportedFeatureLevel(2)
+                .setTls(TlsStatus.newBuilder().setMode(TlsMode.TLS_MODE_OFF))
+                .setAccessMode(AccessMode.ACCESS_MODE_OPEN)
+                .build();
     }
 
     /** Returns the status of a node that is not ready because it has no leader. */
-    public static NodeStatus unreadyStatus(String node) {
-        return new NodeStatus(
-                header(node, NodeRole.CANDIDATE, "", 41, 9),
-                "0.1.0",
-                false,
-                "no leader is known",
-                3,
-                41,
-                "00",
-                2,
-                2,
-                1,
-                List.of(),
-                Duration.ofSeconds(75),
-                0,
-                Duration.ZERO,
-                new StateAgreement(40, 40, List.of(), null),
-                1,
-                2);
+    public static StatusResponse unreadyStatus(String node) {
+        return status(node, io.serviceregistry.proto.v1.NodeRole.NODE_ROLE_CANDIDATE, "", 41, "00").toBuilder()
+                .setReady(false)
+                .setNotReadyReason("no leader is known")
+                .build();
     }
 }

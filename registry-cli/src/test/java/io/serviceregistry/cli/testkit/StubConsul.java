@@ -12,11 +12,18 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** A Consul on a loopback socket that lists the service {@code web} with given entries, and ignores writes. */
 public final class StubConsul implements AutoCloseable {
-    private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    private final HttpServer server;
     private final Map<String, String> responses = new ConcurrentHashMap<>();
     private volatile String token = "";
 
     public StubConsul() throws IOException {
+        this(HttpServer.create());
+    }
+
+    /** Serves on a server that is not bound yet, which may be one for HTTPS. */
+    public StubConsul(HttpServer server) throws IOException {
+        this.server = server;
+        server.bind(new InetSocketAddress("127.0.0.1", 0), 0);
         responses.put("/v1/catalog/services", "{'consul':[],'web':[]}");
         setEntries();
         server.createContext("/", this::serve);

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
@@ -30,11 +31,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * An OpenID Connect provider whose user confirms every device code at once. It rotates refresh tokens, and accepts each only once. The lane
- * {@code sign-on} runs the same commands against Keycloak.
+ * An OpenID Connect provider whose user confirms every sign-in at once. It rotates refresh tokens, and accepts each only once. The lane
+ * {@code sign-on} runs the same commands against Keycloak and Dex.
  */
 public final class StubIdentityProvider implements AutoCloseable {
-    /** A response with a body of any text. */
+    /** A response with a body of any text. That of a 303 is also its location. */
     public record Reply(int status, String body) {
         public static Reply error(String code) {
             return new Reply(400, "{\"error\": \"" + code + "\"}");
@@ -118,7 +119,10 @@ public final class StubIdentityProvider implements AutoCloseable {
         try (exchange) {
             String path = exchange.getRequestURI().getPath();
             Map<String, String> form = new HashMap<>();
-            for (String field : new String(exchange.getRequestBody().readAllBytes(), UTF_8).split("&", -1)) {
+            String fields = Objects.requireNonNullElse(
+                    exchange.getRequestURI().getRawQuery(),
+                    new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+            for (String field : fields.split("&", -1)) {
                 String[] parts = field.split("=", 2);
                 form.put(parts[0], URLDecoder.decode(parts[parts.length - 1], UTF_8));
             }
@@ -126,6 +130,9 @@ public final class StubIdentityProvider implements AutoCloseable {
             Reply reply =
                     scripted.getOrDefault(path, new ConcurrentLinkedQueue<>()).poll();
             reply = reply == null ? respond(path, form) : reply;
+            if (reply.status() == 303) {
+                exchange.getResponseHeaders().set("Location", reply.body());
+            }
             exchange.sendResponseHeaders(reply.status(), 0);
             exchange.getResponseBody().write(reply.body().getBytes(UTF_8));
         } catch (JOSEException e) {
@@ -139,9 +146,12 @@ public final class StubIdentityProvider implements AutoCloseable {
                 json(Map.of(
                         "issuer", issuer(),
                         "device_authorization_endpoint", issuer() + "/device",
+                        "authorization_endpoint", issuer() + "/authorize?tenant=t",
                         "token_endpoint", issuer() + "/token",
                         "revocation_endpoint", issuer() + "/revoke"));
             case "/keys" -> new Reply(200, new JWKSet(key).toString());
+            case "/authorize" ->
+                new Reply(303, form.get("redirect_uri") + "?code=secret-code&state=" + form.get("state"));
             case "/device" ->
                 json(Map.of(
                         "device_code",
@@ -154,7 +164,8 @@ public final class StubIdentityProvider implements AutoCloseable {
                         60));
             case "/revoke" -> new Reply(refreshTokens.remove(form.get("token")) ? 200 : 400, "");
             case "/token" ->
-                "secret-code".equals(form.get("device_code")) || refreshTokens.remove(form.get("refresh_token"))
+                "secret-code".equals(form.getOrDefault("code", form.get("device_code")))
+                                || refreshTokens.remove(form.get("refresh_token"))
                         ? tokens()
                         : Reply.error("invalid_grant");
             default -> new Reply(404, "");

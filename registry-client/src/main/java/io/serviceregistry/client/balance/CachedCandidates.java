@@ -34,7 +34,7 @@ record CachedCandidates(
         return snapshot == current && epoch == currentEpoch && (warmupStep == null || !warmupStep.hasEnded());
     }
 
-    /** Returns the matching instances of the last stage that has any, or else the healthy ones that match. */
+    /** Returns the matching instances of the last stage that has any, or else the healthy and retained ones that match. */
     List<Instance> bestMatching(Predicate<InstanceKey> filter) {
         for (int stage = selections.size() - 1; stage >= 0; stage--) {
             List<Instance> matching = matching(selections.get(stage).instances(), filter);
@@ -42,7 +42,7 @@ record CachedCandidates(
                 return matching;
             }
         }
-        return matching(snapshot.healthy(), filter);
+        return matching(PanicRule.candidates(snapshot.all()), filter);
     }
 
     static List<Instance> matching(List<Instance> instances, Predicate<InstanceKey> filter) {

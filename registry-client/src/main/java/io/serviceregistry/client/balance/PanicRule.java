@@ -8,15 +8,14 @@ import java.util.List;
 /**
  * A load balancer stage that keeps the healthy instances or, if too few are healthy, enters panic mode and keeps all that might still
  * respond. Statuses can be wrong: a health check on a shared dependency takes all instances down at once, and then a call that may fail is
- * better than none. During self-preservation, expired instances are called only if fewer than a quarter of the healthy
- * ones have a valid lease.
+ * better than none. An instance that self-preservation retains is kept only if no live one is, also in panic mode.
  *
  * <p>An unhealthy instance might still respond if it is DOWN, LAPSED or UNRECOGNIZED and was not taken out on purpose. An instance is never
  * called if it is STARTING, DRAINING or OUT_OF_SERVICE, was so when its lease expired, or has any status override. Such instances do not
  * count toward the threshold, so draining half of a service causes no panic.
  *
  * <p>By default the rule panics only if no instance is healthy. Envoy panics below 50%, because it distrusts its health data. This registry
- * already reports expired instances as healthy after a mass expiry, so unhealthy ones most likely are unhealthy. With a threshold of 50%, a
+ * already falls back to the expired instances after a mass expiry, so unhealthy ones most likely are unhealthy. With a threshold of 50%, a
  * service with two of three instances crashed would send two thirds of its calls to them.
  *
  * <p>The rule is a pure function, and also works without a balancer: {@code PanicRule.DEFAULT.select(snapshot.all())}.
@@ -49,8 +48,10 @@ public record PanicRule(double below) implements Stage {
     @Override
     public Selection select(List<Instance> instances) {
         List<Instance> healthy = healthyOf(instances);
-        List<Instance> callable =
-                instances.stream().filter(PanicRule::couldAnswer).toList();
+        boolean anyLive = !healthy.isEmpty() && !healthy.get(0).held();
+        List<Instance> callable = instances.stream()
+                .filter(each -> couldAnswer(each) && !(anyLive && each.held()))
+                .toList();
         boolean panics = healthy.isEmpty() || healthy.size() < below * callable.size();
         if (!panics || callable.size() == healthy.size()) {
             return healthy(instances, healthy, callable.size());
@@ -83,15 +84,21 @@ public record PanicRule(double below) implements Stage {
                 || reported == ReportedStatus.OUT_OF_SERVICE;
     }
 
+    /** Returns the live and the retained instances. The caller may have removed the live ones that the registry has seen. */
+    static List<Instance> candidates(List<Instance> instances) {
+        return instances.stream()
+                .filter(each -> each.healthy() || each.retained())
+                .toList();
+    }
+
     private static List<Instance> healthyOf(List<Instance> instances) {
-        return instances.stream().filter(Instance::healthy).toList();
+        return TrafficRule.select(candidates(instances), Instance::held);
     }
 
     private static Selection healthy(List<Instance> all, List<Instance> healthy, int callable) {
-        List<Instance> called = TrafficRule.select(healthy, Instance::held);
-        int last = healthy.size() - called.size();
+        int last = candidates(all).size() - healthy.size();
         return new Selection(
-                called,
+                healthy,
                 HEALTHY,
                 healthy.size() + " healthy, " + callable + " eligible, " + all.size() + " known"
                         + (last == 0 ? "" : ", " + last + " expired and used as a last resort"));

@@ -12,7 +12,7 @@ import java.util.Objects;
  * load per instance. Set {@code minInZone} to the number of instances that can carry the zone's load. Below that, calls spread evenly over
  * all zones, which adds little load to each instance. Spilling only the excess would require knowing the load from other callers.
  *
- * <p>Expired instances that self-preservation retains count as healthy only if no other zone has a healthy instance with a valid lease.
+ * <p>Expired instances that self-preservation retains count as healthy only if no zone has a live instance.
  *
  * <p>The stage is a pure function, and also works without a balancer.
  *
@@ -55,18 +55,12 @@ public record ZonePreference(String zone, int minInZone) implements Stage {
         List<Instance> near = instances.stream()
                 .filter(instance -> instance.spec().zone().equals(zone))
                 .toList();
-        long live = countLive(near);
-        long healthy = TrafficRule.countInZone(
-                live, near.stream().filter(Instance::healthy).count(), countLive(instances) > live);
+        long healthy = TrafficRule.select(PanicRule.candidates(instances), Instance::held).stream()
+                .filter(instance -> instance.spec().zone().equals(zone))
+                .count();
         String detail = healthy + " healthy in zone " + zone + ", minimum " + minInZone;
         return healthy >= minInZone
                 ? new Selection(near, IN_ZONE, detail)
                 : new Selection(instances, SPILL_OVER, detail);
-    }
-
-    private static long countLive(List<Instance> instances) {
-        return instances.stream()
-                .filter(instance -> instance.healthy() && !instance.held())
-                .count();
     }
 }

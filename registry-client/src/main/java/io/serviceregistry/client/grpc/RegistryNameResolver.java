@@ -16,10 +16,10 @@ import io.serviceregistry.client.ViewListener;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.internal.watch.WatchStateHolder;
 import io.serviceregistry.internal.LastKnownHostResolver.HostLookup;
+import io.serviceregistry.internal.ServiceName;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -49,8 +49,6 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
     private final RegistryTarget target;
     private final ResolverOptions options;
     private final Executor offload;
-    private final @Nullable ConfigOrError serviceConfig;
-    private final ConfigOrError pickFirst;
     private final AsyncHostCache hosts;
     private final AtomicInteger pendingUpdates = new AtomicInteger();
 
@@ -69,18 +67,11 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
         this.options = options;
         Executor given = args.getOffloadExecutor();
         this.offload = given == null ? ForkJoinPool.commonPool() : given;
-        this.serviceConfig = options.policy().isEmpty() ? null : balancing(options.policy(), args);
-        this.pickFirst = balancing("pick_first", args);
         this.hosts = new AsyncHostCache(
                 lookUp,
                 offload,
                 CompletableFuture.delayedExecutor(LOOKUP_RETRY_SECONDS, TimeUnit.SECONDS, Runnable::run),
                 this::scheduleUpdate);
-    }
-
-    private static ConfigOrError balancing(String policy, Args args) {
-        return args.getServiceConfigParser()
-                .parseServiceConfig(Map.of("loadBalancingConfig", List.of(Map.of(policy, Map.of()))));
     }
 
     @Override
@@ -129,7 +120,8 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
 
     @Override
     public void changed(ViewChange change) {
-        if (!change.events().isEmpty()) {
+        ServiceView open = view;
+        if (!change.events().isEmpty() && open != null && !open.query().passingOnly()) {
             // The registry never reports the removal of instances that a view only retains (source KEPT), so treat it
             // as an expiry.
             lastRemovalWasExpiry = change.previous().source() == ServiceSnapshot.Source.KEPT
@@ -187,8 +179,7 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
             Attributes targets = Attributes.newBuilder()
                     .set(BalancedTargets.KEY, new BalancedTargets(addresses.groups(), options.zone(), retainable))
                     .build();
-            channel.onResult(
-                    result(preferred, serviceConfig).setAttributes(targets).build());
+            channel.onResult(result(preferred).setAttributes(targets).build());
             return;
         }
         boolean hasPublished = !published.isEmpty();
@@ -197,7 +188,10 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
         if (isUndecided && !hasPublished) {
             return; // calls wait for the first result
         }
-        if (hasPublished && known.all().isEmpty() && lastRemovalWasExpiry) {
+        if (hasPublished
+                && known.all().isEmpty()
+                && lastRemovalWasExpiry
+                && published.stream().noneMatch(each -> each.spec().holdsExclusiveTag())) {
             keptAfterExpiry = published;
             return; // keep the expired instances: they may be partitioned only from the registry
         }
@@ -216,21 +210,16 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
      * Makes the channel disconnect from all instances. An error or an empty list is not enough, because round_robin and most policies other
      * than pick_first then keep their connections (see MultiChildLoadBalancer.handleNameResolutionError in grpc-util).
      *
-     * <p>The current policy first receives only an unreachable dummy address. A brief switch to pick_first then discards the subchannel
-     * that would keep connecting to it. A channel that ignores the resolver's service config keeps its policy, which fails calls for lack
-     * of a connection.
+     * <p>The policy therefore receives an unreachable dummy address.
      */
-    private void dropConnections(Listener2 channel) {
-        channel.onResult(result(List.of(DUMMY_ADDRESS), serviceConfig).build());
-        channel.onResult(result(List.of(), pickFirst).build());
-        channel.onResult(result(List.of(), serviceConfig).build());
+    private static void dropConnections(Listener2 channel) {
+        channel.onResult(result(List.of(DUMMY_ADDRESS)).build());
     }
 
+    /** Returns a result without a service config, so that the channel keeps its own. */
     @SuppressWarnings("deprecation") // older supported versions of gRPC lack the replacement of setAddresses
-    private static ResolutionResult.Builder result(
-            List<EquivalentAddressGroup> addresses, @Nullable ConfigOrError serviceConfig) {
-        ResolutionResult.Builder result = ResolutionResult.newBuilder().setAddresses(addresses);
-        return serviceConfig == null ? result : result.setServiceConfig(serviceConfig);
+    private static ResolutionResult.Builder result(List<EquivalentAddressGroup> addresses) {
+        return ResolutionResult.newBuilder().setAddresses(addresses);
     }
 
     private Status failure(Throwable e) {
@@ -244,7 +233,9 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
     }
 
     private String name() {
-        return target.namespace() + '/' + target.service();
+        ServiceView open = view;
+        String namespace = open == null ? target.namespace() : open.query().namespace();
+        return (namespace.isEmpty() ? client.namespace() : namespace) + '/' + target.service();
     }
 
     private String describeFailure(ServiceSnapshot known, WatchState state, boolean awaited) {
@@ -263,7 +254,9 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
             return "the registry has not been reached, and no instances are cached for " + name();
         }
         String reason = awaited ? "DNS lookups are in progress" : "none has an address";
+        ServiceView open = view;
         return "no instance of " + name() + " can be called: "
-                + known.whyNoneHealthy().map(EmptyReason::name).orElse(reason);
+                + known.whyNoneHealthy().map(EmptyReason::name).orElse(reason)
+                + ServiceName.elsewhere(target.service(), open == null ? List.of() : open.otherNamespaces());
     }
 }

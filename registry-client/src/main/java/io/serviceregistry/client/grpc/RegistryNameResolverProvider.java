@@ -3,6 +3,7 @@ package io.serviceregistry.client.grpc;
 import io.grpc.LoadBalancerRegistry;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
+import io.grpc.NameResolverRegistry;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.internal.LastKnownHostResolver;
 import java.net.InetAddress;
@@ -25,10 +26,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The suffix {@code ?cluster=west} selects a remote cluster. {@code ?failover} or {@code ?failover&min-healthy=3} requests
  * {@linkplain io.serviceregistry.client.ClusterChoice#failover failover}.
  *
+ * <p>A channel keeps its own service config. If it names no load balancing policy, it uses {@link ResolverOptions#policy}.
+ *
  * <p>If the last instance is deregistered or an operator takes all instances out of service, the channel disconnects from them immediately.
  *
- * <p>The provider does not own the client. After the client is closed, channels keep their last addresses until they go idle, and then
- * their calls fail.
+ * <p>The provider does not own the client. Closing the client removes the provider from the default {@link NameResolverRegistry}, so
+ * that the provider of another client can serve the scheme. Existing channels keep their last addresses until they go idle, and then their
+ * calls fail.
  *
  * <p>This class is thread-safe.
  */
@@ -36,10 +40,8 @@ public final class RegistryNameResolverProvider extends NameResolverProvider {
 
     private static final int PRIORITY = 5; // gRPC's default; no other provider handles this scheme
 
-    static {
-        // A service file would be lost in an application that merges its jars.
-        LoadBalancerRegistry.getDefaultRegistry().register(new RegistryLoadBalancer.Provider());
-    }
+    private static final DefaultPolicyProvider POLICIES =
+            DefaultPolicyProvider.registerIn(LoadBalancerRegistry.getDefaultRegistry());
 
     private final RegistryClient client;
     private final ResolverOptions options;
@@ -58,8 +60,10 @@ public final class RegistryNameResolverProvider extends NameResolverProvider {
 
     /** Returns a provider that resolves targets through the given client, with the given options. */
     public static RegistryNameResolverProvider of(RegistryClient client, ResolverOptions options) {
-        return new RegistryNameResolverProvider(
+        RegistryNameResolverProvider provider = new RegistryNameResolverProvider(
                 Objects.requireNonNull(client, "client"), Objects.requireNonNull(options, "options"));
+        client.onClose(() -> NameResolverRegistry.getDefaultRegistry().deregister(provider));
+        return provider;
     }
 
     @Override
@@ -70,13 +74,15 @@ public final class RegistryNameResolverProvider extends NameResolverProvider {
     /**
      * Returns a resolver for a {@code registry:} target, or null if the target has another scheme.
      *
-     * @throws IllegalArgumentException if the target has the scheme {@code registry} but is malformed
+     * @throws IllegalArgumentException if the target has the scheme {@code registry} but is malformed, or if the policy is unknown
      */
     @Override
     public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
-        return RegistryTarget.SCHEME.equals(target.getScheme())
-                ? new RegistryNameResolver(client, RegistryTarget.parse(target), options, args, hosts::addresses)
-                : null;
+        if (!RegistryTarget.SCHEME.equals(target.getScheme())) {
+            return null;
+        }
+        POLICIES.setDefault(args, options.policy());
+        return new RegistryNameResolver(client, RegistryTarget.parse(target), options, args, hosts::addresses);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.serviceregistry.client.grpc;
 
 import io.serviceregistry.client.ClusterChoice;
-import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.ViewQuery;
 import java.net.URI;
 import java.util.List;
@@ -35,7 +34,7 @@ record RegistryTarget(String namespace, String service, ClusterChoice cluster) {
         }
         ClusterChoice cluster = cluster(target);
         return names.length == 1
-                ? new RegistryTarget(InstanceKey.DEFAULT_NAMESPACE, names[0], cluster)
+                ? new RegistryTarget("", names[0], cluster)
                 : new RegistryTarget(names[0], names[1], cluster);
     }
 

@@ -16,8 +16,8 @@ import java.util.function.UnaryOperator;
  *     respond
  * @param zone the zone to prefer; none by default
  * @param view customizes the query of each service, for example with a selector, a cache directory or fallback addresses
- * @param policy the gRPC load balancing policy of the channels. If empty, the channel decides, and its default (pick_first) sends all calls
- *     to one instance
+ * @param policy the gRPC load balancing policy of the channels that name none themselves. If empty, they use gRPC's default,
+ *     pick_first, which sends all calls to one instance
  */
 public record ResolverOptions(
         String endpoint, Stage health, ZonePreference zone, UnaryOperator<ViewQuery> view, String policy) {
@@ -62,10 +62,7 @@ public record ResolverOptions(
         return new ResolverOptions(endpoint, health, zone, view, policy);
     }
 
-    /**
-     * Returns a copy of these options with the given gRPC load balancing policy. A non-empty policy replaces the channel's whole default
-     * service config, including its deadlines and retries.
-     */
+    /** Returns a copy of these options with the given gRPC load balancing policy for the channels that name none themselves. */
     public ResolverOptions withPolicy(String policy) {
         return new ResolverOptions(endpoint, health, zone, view, policy);
     }

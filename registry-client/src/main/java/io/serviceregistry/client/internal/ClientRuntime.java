@@ -1,7 +1,6 @@
 package io.serviceregistry.client.internal;
 
-import io.serviceregistry.client.BackupProgress;
-import io.serviceregistry.client.BackupSummary;
+import io.grpc.ClientInterceptor;
 import io.serviceregistry.client.CallObserver;
 import io.serviceregistry.client.ClientConfig;
 import io.serviceregistry.client.ClientStats;
@@ -12,6 +11,8 @@ import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
+import io.serviceregistry.client.internal.backup.BackupProgress;
+import io.serviceregistry.client.internal.backup.BackupSummary;
 import io.serviceregistry.client.internal.call.BackgroundLoop;
 import io.serviceregistry.client.internal.call.BlockingCalls;
 import io.serviceregistry.client.internal.call.RegistryRpcs;
@@ -34,10 +35,12 @@ import io.serviceregistry.client.internal.view.LiveServiceView;
 import io.serviceregistry.client.internal.watch.CountingWatchStreams;
 import io.serviceregistry.client.internal.watch.ReconnectingWatch;
 import io.serviceregistry.client.internal.watch.WatchListenerAdapter;
+import io.serviceregistry.internal.ServiceName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -56,6 +59,7 @@ import java.util.stream.Stream;
 public final class ClientRuntime implements AutoCloseable {
 
     private final ClientConfig config;
+    private final DefaultNamespace namespace;
     private final ConsumerInterceptor consumer;
     private final ClientEnvironment environment;
     private final ListenerNotifier notifier;
@@ -70,8 +74,15 @@ public final class ClientRuntime implements AutoCloseable {
     private final BackgroundLoop.Group loops;
     private final DeregisterOnExitHook exitHook;
     private final AtomicBoolean closed = new AtomicBoolean();
+    private final CompletableFuture<Void> terminated = new CompletableFuture<>();
 
-    public ClientRuntime(ClientConfig config, ClientCredentials credentials, ConsumerInterceptor consumer) {
+    public ClientRuntime(
+            ClientConfig config,
+            ClientCredentials credentials,
+            DefaultNamespace namespace,
+            ConsumerInterceptor consumer,
+            List<ClientInterceptor> interceptors) {
+        this.namespace = namespace;
         this.consumer = consumer;
         this.config = config;
         environment = ClientEnvironment.forClient(config.name());
@@ -81,7 +92,9 @@ public final class ClientRuntime implements AutoCloseable {
                 environment.scheduler(),
                 environment.watcher(),
                 notifier,
-                environment.channelOptions().andThen(channel -> channel.intercept(consumer)),
+                environment
+                        .channelOptions()
+                        .andThen(channel -> channel.intercept(consumer).intercept(interceptors)),
                 new RpcCounters(),
                 new CopyOnWriteArrayList<>(),
                 new LeaseCounters(),
@@ -115,6 +128,10 @@ public final class ClientRuntime implements AutoCloseable {
     /** Returns the RPCs of the cluster that the client was configured with, for calls without a namespace. */
     public RegistryRpcs calls() {
         return connections.first().calls();
+    }
+
+    public DefaultNamespace namespace() {
+        return namespace;
     }
 
     public HomeRouter router() {
@@ -168,12 +185,14 @@ public final class ClientRuntime implements AutoCloseable {
     }
 
     /** Registers an instance in the background and keeps renewing its lease. */
-    public AutoRenewedRegistration keepRegistered(InstanceSpec spec, RegistrationOptions options) {
+    public AutoRenewedRegistration keepRegistered(InstanceSpec given, RegistrationOptions options) {
         requireOpen();
+        InstanceSpec spec = namespace.resolve(given);
         AutoRenewedRegistration registration = new AutoRenewedRegistration(
                 spec, options, router.routeOf(spec.key().namespace(), ClusterConnection::registrations));
         registrations.add(registration);
         CompletableFuture<?> unused = registration.terminated().thenRun(() -> registrations.remove(registration));
+        exitHook.observeMainThread();
         if (options.deregisterOnExit()) {
             exitHook.install();
         }
@@ -185,8 +204,9 @@ public final class ClientRuntime implements AutoCloseable {
         return registration;
     }
 
-    public ReconnectingWatch watch(WatchQuery query, ClusterChoice cluster, WatchListener listener) {
+    public ReconnectingWatch watch(WatchQuery given, ClusterChoice cluster, WatchListener listener) {
         requireOpen();
+        WatchQuery query = given.inNamespace(namespace.resolve(given.namespace()));
         ReconnectingWatch watch = new ReconnectingWatch(
                 query,
                 cluster,
@@ -198,13 +218,19 @@ public final class ClientRuntime implements AutoCloseable {
         return watch;
     }
 
-    public LiveServiceView view(ViewQuery query, ClusterChoice cluster) {
+    public LiveServiceView view(ViewQuery given, ClusterChoice cluster) {
         requireOpen();
+        if (given.namespace().equals(ServiceName.ALL_NAMESPACES)) {
+            throw new IllegalArgumentException(
+                    "namespace: * (expected: one namespace for a view; only a watch covers all)");
+        }
+        ViewQuery query = given.inNamespace(namespace.resolve(given.namespace()));
         var route = router.watchRouteOf(query.namespace(), cluster);
         LiveServiceView view = new LiveServiceView(
                 query,
                 cluster,
-                new LiveServiceView.Environment(shared.watcher(), route, notifier, InstantSource.system()));
+                new LiveServiceView.Environment(
+                        shared.watcher(), route, notifier, InstantSource.system(), config.addresses()));
         views.add(view);
         return view.start();
     }
@@ -224,6 +250,10 @@ public final class ClientRuntime implements AutoCloseable {
     /** Returns the executor that completes the futures given to the application. */
     public Executor completions() {
         return notifier.completions();
+    }
+
+    public void onClose(Runnable action) {
+        var unused = terminated.thenRun(action);
     }
 
     /** Closes registrations and sessions, then calls, then connections. Takes at most the close timeout plus about four seconds. */
@@ -248,6 +278,7 @@ public final class ClientRuntime implements AutoCloseable {
         environment.stopSchedulers().run();
         connections.close();
         environment.stopNotifier().run();
+        terminated.complete(null);
         ClientLog.flush();
     }
 

@@ -3,6 +3,7 @@ package io.serviceregistry.client.internal;
 import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
+import io.serviceregistry.client.internal.lease.JvmExitCause;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * JVM shutdown hook that deregisters a client's remaining instances on SIGTERM, {@code System.exit} or the exit of the last thread. A JVM
- * that is killed or crashes runs no hooks, and its leases expire instead.
+ * that is killed or aborts runs no hooks, and its leases expire instead.
  *
  * <p>The JVM runs all hooks concurrently and exits after the last one, so this hook first gives the application's hooks a grace period. A
  * registration that the application closes is deregistered only once. An instance that it sets to DRAINING in that period is left to the
@@ -34,6 +35,7 @@ final class DeregisterOnExitHook {
     private final Duration closeTimeout;
     private final BiPredicate<CompletableFuture<?>, Duration> await;
     private @Nullable Thread hook;
+    private boolean observing;
 
     /**
      * Creates a hook that is not installed yet.
@@ -52,6 +54,14 @@ final class DeregisterOnExitHook {
         this.await = await;
     }
 
+    /** Starts to observe the main thread, so that a registration that any hook closes can report its exception. Idempotent. */
+    synchronized void observeMainThread() {
+        if (!observing) {
+            observing = true;
+            JvmExitCause.startObserving();
+        }
+    }
+
     /** Installs the shutdown hook, unless it is already installed. */
     synchronized void install() {
         if (hook == null) {
@@ -65,6 +75,10 @@ final class DeregisterOnExitHook {
     }
 
     synchronized void uninstall() {
+        if (observing) {
+            observing = false;
+            JvmExitCause.stopObserving();
+        }
         if (hook != null) {
             try {
                 Runtime.getRuntime().removeShutdownHook(hook);

@@ -27,7 +27,8 @@ final class OpenHandleCounters {
         return counts.registrations(
                 count(states, RegistrationState.Registering.class),
                 count(states, RegistrationState.Registered.class),
-                count(states, RegistrationState.Unreachable.class));
+                count(states, RegistrationState.Unreachable.class),
+                count(states, RegistrationState.Fenced.class));
     }
 
     static ClientStats.Watches watches(Collection<ReconnectingWatch> all) {

@@ -9,7 +9,7 @@ import java.util.Optional;
  * The keys of one namespace. Obtain it from {@code RegistryClient.kv()}, whose rules for retries, errors and interrupts apply. Thread-safe.
  *
  * <p>Reads are linearizable. Writes return the revision of the store after them, and fail like {@link KeyValueTransaction#commit}. All
- * methods fail with {@link ErrorReason#KV_DISABLED} unless the nodes have {@code kv.enabled}.
+ * methods fail with {@link ErrorReason#KV_DISABLED} if {@code kv.enabled} is false on the nodes.
  */
 public interface KeyValueStore {
 

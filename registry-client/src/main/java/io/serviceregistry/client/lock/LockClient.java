@@ -56,7 +56,7 @@ public interface LockClient {
     List<SessionSummary> listSessions();
 
     /**
-     * Ends the session of any client. Its locks pass on at once, but their holder notices only at its next renewal.
+     * Ends the session of any client. Its locks pass on when their holder has closed them too, or at the latest after the TTL.
      *
      * @throws SessionNotFoundException if the session has already ended
      */

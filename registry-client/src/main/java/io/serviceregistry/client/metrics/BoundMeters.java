@@ -27,6 +27,7 @@ final class BoundMeters<T> {
     private final T subject;
     private final Tags tags;
     private final Queue<Meter> meters = new ConcurrentLinkedQueue<>();
+    private volatile boolean removed;
 
     BoundMeters(MeterRegistry registry, T subject, Tags tags) {
         this.registry = registry;
@@ -36,14 +37,14 @@ final class BoundMeters<T> {
 
     /** Registers a function counter. Micrometer references the measured object only weakly here, but every object also has a gauge. */
     void counter(ClientMetric metric, Tags more, ToDoubleFunction<T> count) {
-        meters.add(FunctionCounter.builder(metric.meter(), subject, count)
+        keep(FunctionCounter.builder(metric.meter(), subject, count)
                 .description(metric.description())
                 .tags(tags.and(more))
                 .register(registry));
     }
 
     void gauge(ClientMetric metric, Tags more, ToDoubleFunction<T> value) {
-        meters.add(Gauge.builder(metric.meter(), subject, value)
+        keep(Gauge.builder(metric.meter(), subject, value)
                 .description(metric.description())
                 .tags(tags.and(more))
                 .strongReference(true)
@@ -52,7 +53,7 @@ final class BoundMeters<T> {
 
     /** Registers an age gauge in the meter registry's base time unit. Its value is NaN while the age is unknown. */
     void age(ClientMetric metric, Function<T, @Nullable Duration> age) {
-        meters.add(TimeGauge.builder(metric.meter(), subject, TimeUnit.NANOSECONDS, of -> {
+        keep(TimeGauge.builder(metric.meter(), subject, TimeUnit.NANOSECONDS, of -> {
                     Duration known = age.apply(of);
                     return known == null ? Double.NaN : known.toNanos();
                 })
@@ -67,11 +68,20 @@ final class BoundMeters<T> {
                 .description(metric.description())
                 .tags(tags.and(more))
                 .register(registry);
-        meters.add(timer);
+        keep(timer);
         return timer;
     }
 
+    /** Also removes a meter that a call registered while the others were being removed. */
+    private void keep(Meter meter) {
+        meters.add(meter);
+        if (removed) {
+            remove();
+        }
+    }
+
     void remove() {
+        removed = true;
         for (Meter meter = meters.poll(); meter != null; meter = meters.poll()) {
             registry.remove(meter);
         }

@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the latency of a client's calls in one meter registry. The timers are registered before the first call, so that the first failure
- * shows as an increase from zero.
+ * Records the latency of a client's calls in one meter registry. The meters of a method are registered when its first call ends, because
+ * an application uses few methods. They cover all outcomes, so that a later failure shows as an increase from zero.
  *
  * <p>Thread-safe.
  */
@@ -27,19 +27,14 @@ final class CallTimers implements CallObserver {
         this.meters = meters;
     }
 
-    void preregister(String method) {
-        var unused = of(method);
-    }
-
-    private MethodTimers of(String method) {
-        return methods.computeIfAbsent(
-                method,
-                name -> new MethodTimers(timer(name, "ok"), timer(name, "not_applied"), timer(name, "indeterminate")));
+    private MethodTimers register(String method) {
+        new ClientStatsMeters(meters).bindMethod(method);
+        return new MethodTimers(timer(method, "ok"), timer(method, "not_applied"), timer(method, "indeterminate"));
     }
 
     @Override
     public void ended(String method, @Nullable RegistryException failure, Duration took) {
-        MethodTimers timers = of(method);
+        MethodTimers timers = methods.computeIfAbsent(method, this::register);
         if (failure == null) {
             timers.ok.record(took);
             return;

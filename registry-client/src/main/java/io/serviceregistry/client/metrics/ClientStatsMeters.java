@@ -37,7 +37,7 @@ final class ClientStatsMeters {
         registrations.gauge(ClientMetric.REGISTRATIONS, state("registering"), Registrations::registering);
         registrations.gauge(ClientMetric.REGISTRATIONS, state("registered"), Registrations::registered);
         registrations.gauge(ClientMetric.REGISTRATIONS, state("unreachable"), Registrations::unreachable);
-        registrations.counter(ClientMetric.REGISTRATIONS_ENDED, state("fenced"), Registrations::fenced);
+        registrations.gauge(ClientMetric.REGISTRATIONS, state("fenced"), Registrations::fenced);
         registrations.counter(ClientMetric.REGISTRATIONS_ENDED, state("rejected"), Registrations::rejected);
         registrations.counter(ClientMetric.REGISTRATIONS_ENDED, state("closed"), Registrations::closed);
         registrations.counter(ClientMetric.LEASES_LOST, Tags.empty(), Registrations::lost);

@@ -18,7 +18,7 @@ import java.util.Map;
  *
  * <p>Every meter has the tag {@code client} with the client's name. Clients that share a meter registry need distinct names, because
  * Micrometer merges meters with equal names and tags. No other tag value comes from the registry or the application, so the number of
- * meters per client is fixed. Only {@link ServiceViewMetrics} tags meters with service names.
+ * meters per client is bounded. Those of an RPC method appear with its first call. Only {@link ServiceViewMetrics} tags meters with service names.
  *
  * <p>The call timers record from the time of binding. All other meters read {@link RegistryClient#stats()} when they are scraped, and cost
  * nothing otherwise.
@@ -52,12 +52,7 @@ public final class RegistryClientMetrics implements MeterBinder, AutoCloseable {
         }
         BoundMeters<RegistryClient> meters = new BoundMeters<>(registry, client, tags);
         CallTimers timers = new CallTimers(meters);
-        ClientStatsMeters stats = new ClientStatsMeters(meters);
-        stats.bindAll();
-        for (String method : client.stats().calls().keySet()) {
-            stats.bindMethod(method);
-            timers.preregister(method);
-        }
+        new ClientStatsMeters(meters).bindAll();
         client.addCallObserver(timers);
         bound.put(registry, new Bound(meters, timers));
     }

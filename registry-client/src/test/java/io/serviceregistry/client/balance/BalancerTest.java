@@ -4,9 +4,9 @@ import static io.serviceregistry.client.EffectiveStatus.DOWN;
 import static io.serviceregistry.client.EffectiveStatus.DRAINING;
 import static io.serviceregistry.client.EffectiveStatus.LAPSED;
 import static io.serviceregistry.client.testkit.TestInstances.inZone;
-import static io.serviceregistry.client.testkit.TestInstances.preserved;
 import static io.serviceregistry.client.testkit.TestInstances.registeredAgain;
 import static io.serviceregistry.client.testkit.TestInstances.snapshot;
+import static io.serviceregistry.client.testkit.TestInstances.standby;
 import static io.serviceregistry.client.testkit.TestInstances.up;
 import static io.serviceregistry.client.testkit.TestInstances.weighted;
 import static io.serviceregistry.client.testkit.TestInstances.with;
@@ -202,7 +202,7 @@ class BalancerTest {
 
         @Test
         void fallsBackToSelfPreservedInstances() {
-            snapshot = snapshot(preserved(up("a")), up("b"), preserved(up("c")), up("d"));
+            snapshot = snapshot(standby(up("a")), up("b"), standby(up("c")), up("d"));
             Choice second = balancer.choose().another();
             assertThat(id(second)).isIn("b", "d");
             Choice third = second.another();

@@ -41,20 +41,17 @@ class PanicRuleTest {
                 with(LAPSED, up("lapsed"))));
         assertThat(ids(selection.instances())).containsExactly("up", "warn");
         assertThat(selection)
-                .hasToString("healthy, leaving 2: 3 healthy, 5 eligible, 5 known, 1 expired and used as a last resort");
+                .hasToString("healthy, leaving 2: 2 healthy, 4 eligible, 5 known, 1 expired and used as a last resort");
     }
 
     @Test
-    void prefersValidLeasesIfTheyAreAQuarterOfTheHealthy() {
+    void callsRetainedInstancesOnlyIfNoneIsLive() {
         List<Instance> held =
                 IntStream.range(0, 6).mapToObj(i -> preserved(up("held-" + i))).toList();
         List<Instance> instances = new ArrayList<>(held);
         instances.add(1, up("a"));
-        assertThat(PanicRule.DEFAULT.select(instances).instances())
-                .as("one would take seven times its share")
-                .isEqualTo(instances);
-        instances.add(3, up("b"));
-        assertThat(ids(PanicRule.DEFAULT.select(instances).instances())).containsExactly("a", "b");
+        assertThat(ids(PanicRule.DEFAULT.select(instances).instances())).containsExactly("a");
+        assertThat(ids(new PanicRule(0.5).select(instances).instances())).containsExactly("a");
         assertThat(PanicRule.never().select(held).instances()).isEqualTo(held);
     }
 

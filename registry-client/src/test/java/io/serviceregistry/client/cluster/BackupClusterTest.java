@@ -3,13 +3,15 @@ package io.serviceregistry.client.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.client.BackupSummary;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.client.internal.backup.BackupFileVerifier;
+import io.serviceregistry.client.internal.backup.BackupSummary;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.nio.file.Files;
@@ -69,7 +71,7 @@ class BackupClusterTest {
     void restartsTheDownloadFromAnotherNode() throws Exception {
         Path file = Files.createFile(backups.resolve("backup"));
         Set<String> sources = new HashSet<>();
-        BackupSummary summary = client.backup(file, ReadOptions.local(), (address, bytes) -> {
+        BackupSummary summary = AdminCalls.of(client).backup(file, ReadOptions.local(), (address, bytes) -> {
             if (sources.isEmpty()) {
                 nodes.kill(id(address));
             }
@@ -77,7 +79,7 @@ class BackupClusterTest {
         });
         assertThat(sources).hasSize(2);
         assertThat(summary.instances()).isEqualTo(INSTANCES);
-        assertThat(RegistryClient.verifyBackup(file)).isEqualTo(summary);
+        assertThat(BackupFileVerifier.verify(file)).isEqualTo(summary);
     }
 
     @Test
@@ -85,14 +87,14 @@ class BackupClusterTest {
         Path file = Files.createFile(backups.resolve("backup"));
         String only = nodes.ids().stream().filter(nodes::isRunning).findFirst().orElseThrow();
         try (RegistryClient singleNodeClient = client(List.of(nodes.address(only)))) {
-            assertThatThrownBy(() ->
-                            singleNodeClient.backup(file, ReadOptions.local(), (address, bytes) -> nodes.kill(only)))
+            assertThatThrownBy(() -> AdminCalls.of(singleNodeClient)
+                            .backup(file, ReadOptions.local(), (address, bytes) -> nodes.kill(only)))
                     .isInstanceOfSatisfying(
                             RegistryException.class,
                             lost -> assertThat(lost.isRetrySafe()).isTrue())
                     .hasMessageContaining("Backup at 127.0.0.1:");
         }
-        assertThatThrownBy(() -> RegistryClient.verifyBackup(file)).hasMessageContaining("is not a valid backup");
+        assertThatThrownBy(() -> BackupFileVerifier.verify(file)).hasMessageContaining("is not a valid backup");
     }
 
     private static RegistryClient client(List<String> addresses) {

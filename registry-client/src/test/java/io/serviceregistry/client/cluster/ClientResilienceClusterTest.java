@@ -49,7 +49,7 @@ class ClientResilienceClusterTest {
     private static final String CLIENT_HOST = "127.0.0.2";
     private static final Duration TTL = Duration.ofSeconds(3);
     private static final Duration REMOVE_AFTER = Duration.ofSeconds(2);
-    private static final InstanceKey ME = InstanceKey.of("order", "me");
+    private static final InstanceKey ME = InstanceKey.of("default/order", "me");
 
     @TempDir
     private Path directory;

@@ -5,12 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceFilter;
-import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServiceQuery;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.StatusResponse;
+import io.serviceregistry.proto.v1.TransferLeadershipRequest;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,23 +48,26 @@ final class ClusterObserver implements AutoCloseable {
     }
 
     /** Returns the status of a node, or empty if it does not respond. */
-    Optional<NodeStatus> status(String id) {
+    Optional<StatusResponse> status(String id) {
         try {
-            return Optional.of(client(id).status());
+            return Optional.of(AdminCalls.of(client(id)).call(AdminServiceGrpc.getStatusMethod()));
         } catch (RegistryException e) {
             return Optional.empty();
         }
     }
 
     boolean isRepairing(String id) {
-        return client(id).statusDetails(nodes.address(id)).repairing();
+        return AdminCalls.of(client(id))
+                .call(AdminServiceGrpc.getStatusMethod())
+                .getRepairing();
     }
 
     /** Waits until every node is ready. */
     void awaitReady() {
         await().atMost(WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.ids())
-                        .filteredOn(id -> status(id).filter(NodeStatus::ready).isEmpty())
+                        .filteredOn(id ->
+                                status(id).filter(StatusResponse::getReady).isEmpty())
                         .as("nodes that are not ready")
                         .isEmpty());
     }
@@ -71,26 +77,31 @@ final class ClusterObserver implements AutoCloseable {
         await().atMost(WAIT_TIMEOUT)
                 .ignoreExceptionsInstanceOf(RegistryException.class)
                 .untilAsserted(() -> {
-                    client.transferLeadership(id);
+                    AdminCalls.of(client)
+                            .call(
+                                    AdminServiceGrpc.getTransferLeadershipMethod(),
+                                    TransferLeadershipRequest.newBuilder()
+                                            .setNodeId(id)
+                                            .build());
                     assertThat(leader()).contains(id);
                 });
     }
 
     /** Returns the status of every node, and fails unless all respond at the same log index. */
-    List<NodeStatus> statusesAtOneIndex() {
-        List<NodeStatus> statuses = new ArrayList<>();
+    List<StatusResponse> statusesAtOneIndex() {
+        List<StatusResponse> statuses = new ArrayList<>();
         for (String id : nodes.ids()) {
             status(id).ifPresent(statuses::add);
         }
         boolean oneIndex = statuses.size() == nodes.ids().size()
                 && statuses.stream()
-                                .map(status -> status.header().logIndex())
+                                .map(status -> status.getHeader().getLogIndex())
                                 .distinct()
                                 .count()
                         == 1;
         if (!oneIndex) {
             throw new AssertionError("the nodes responded at different log indexes: "
-                    + statuses.stream().map(NodeStatus::header).toList());
+                    + statuses.stream().map(StatusResponse::getHeader).toList());
         }
         return statuses;
     }
@@ -102,25 +113,32 @@ final class ClusterObserver implements AutoCloseable {
                 throw new AssertionError(id + " logged a state divergence: see its log");
             }
         }
-        List<NodeStatus> statuses =
+        List<StatusResponse> statuses =
                 nodes.ids().stream().flatMap(id -> status(id).stream()).toList();
         long latest = statuses.stream()
-                .mapToLong(status -> status.agreement().comparedIndex())
+                .mapToLong(status -> status.getComparedIndex())
                 .max()
                 .orElse(0);
-        for (NodeStatus status : statuses) {
-            if (latest == 0 || status.agreement().agreedIndex() < latest) {
-                throw new AssertionError(status.header().nodeId() + " did not pass the consistency check at " + latest
-                        + ": " + status.agreement());
+        for (StatusResponse status : statuses) {
+            if (latest == 0 || status.getAgreedIndex() < latest) {
+                throw new AssertionError(status.getHeader().getNodeId() + " did not pass the consistency check at "
+                        + latest + ": " + status);
             }
         }
+    }
+
+    /** Waits until the nodes agree on a leader. A write needs only a majority, and a busy machine can cause an election. */
+    String awaitLeader() {
+        return await().atMost(WAIT_TIMEOUT)
+                .until(this::leader, Optional::isPresent)
+                .orElseThrow();
     }
 
     /** Returns the leader, if a majority of the nodes respond and all of those report the same leader. */
     Optional<String> leader() {
         List<String> named = nodes.ids().stream()
                 .flatMap(id -> status(id).stream())
-                .map(status -> status.header().leaderId())
+                .map(status -> status.getHeader().getLeaderId())
                 .toList();
         boolean agreed = named.size() > nodes.ids().size() / 2
                 && named.stream().distinct().count() == 1;

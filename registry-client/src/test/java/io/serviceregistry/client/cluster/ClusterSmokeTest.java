@@ -16,7 +16,6 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
 import io.serviceregistry.client.InstanceWatch;
 import io.serviceregistry.client.LeasePolicy;
-import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
@@ -27,6 +26,7 @@ import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.internal.port.FreePorts;
+import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -210,7 +210,7 @@ class ClusterSmokeTest implements ProtocolScenarios {
                             .containsAllEntriesOf(acknowledged));
         }
         eventually(() -> assertThat(observer.statusesAtOneIndex().stream()
-                        .map(NodeStatus::stateDigest)
+                        .map(StatusResponse::getStateDigest)
                         .distinct())
                 .hasSize(1));
     }
@@ -220,7 +220,7 @@ class ClusterSmokeTest implements ProtocolScenarios {
     }
 
     static InstanceSpec instance(String service, String uri) {
-        return InstanceSpec.of(service, "i1", uri).withLease(LONG_LEASE);
+        return InstanceSpec.of("default/" + service, "i1", uri).withLease(LONG_LEASE);
     }
 
     private static Instance read(String service) {

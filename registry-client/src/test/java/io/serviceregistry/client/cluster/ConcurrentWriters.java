@@ -45,7 +45,7 @@ final class ConcurrentWriters implements AutoCloseable {
 
     private void write(RegistryClient client, String service, int writer) {
         for (int i = 0; !closed; i++) {
-            InstanceKey key = InstanceKey.of(service, "w" + writer + '-' + i);
+            InstanceKey key = new InstanceKey(InstanceKey.DEFAULT_NAMESPACE, service, "w" + writer + '-' + i);
             try {
                 InstanceSpec spec = InstanceSpec.of(key).withLease(LeasePolicy.withoutTtl());
                 acknowledged.put(key, client.register(spec).leaseId());

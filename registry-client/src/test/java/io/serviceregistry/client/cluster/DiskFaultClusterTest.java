@@ -11,8 +11,10 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RenewalStatus;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.Shared;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.testkit.NodeProcesses;
 import io.serviceregistry.testkit.Strace;
 import java.io.IOException;
@@ -74,7 +76,7 @@ class DiskFaultClusterTest {
                 });
                 assertThat(observer.status(faulty))
                         .hasValueSatisfying(
-                                status -> assertThat(status.diskSlow()).isPositive());
+                                status -> assertThat(status.getDiskSlowMillis()).isPositive());
                 // As a follower, the slow node does not delay writes.
                 IntStream.range(0, 20).forEach(i -> leaseClient.register(longLived("beside", i)));
                 assertAllAreRenewed(leaseClient, leases);
@@ -114,7 +116,10 @@ class DiskFaultClusterTest {
     }
 
     private List<String> stalledMembers() {
-        return client.statusDetails(nodes.address(leader())).stalledMembers();
+        return AdminCalls.of(client)
+                .at(nodes.address(leader()))
+                .call(AdminServiceGrpc.getStatusMethod())
+                .getStalledMembersList();
     }
 
     /** A disk is reported as healthy ten seconds after its last slow fsync. */
@@ -128,8 +133,8 @@ class DiskFaultClusterTest {
             register();
             await().atMost(WAIT_TIMEOUT)
                     .untilAsserted(() -> assertThat(observer.status(faulty))
-                            .hasValueSatisfying(
-                                    status -> assertThat(status.diskSlow()).isPositive()));
+                            .hasValueSatisfying(status ->
+                                    assertThat(status.getDiskSlowMillis()).isPositive()));
             assertThat(slow.calls()).isNotEmpty();
         }
         await().atMost(WAIT_TIMEOUT)

@@ -9,9 +9,9 @@ import static org.awaitility.Awaitility.await;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
-import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.testkit.NodeProcesses;
 import io.serviceregistry.testkit.SmallDisk;
 import java.io.UncheckedIOException;
@@ -104,15 +104,16 @@ class FullDiskClusterTest {
     private void awaitReady() {
         await().atMost(WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.ids())
-                        .filteredOn(id ->
-                                observer.status(id).filter(NodeStatus::ready).isEmpty())
+                        .filteredOn(id -> observer.status(id)
+                                .filter(StatusResponse::getReady)
+                                .isEmpty())
                         .isEmpty());
     }
 
     private void awaitOneDigest() {
         await().atMost(WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(observer.statusesAtOneIndex().stream()
-                                .map(NodeStatus::stateDigest)
+                                .map(StatusResponse::getStateDigest)
                                 .distinct())
                         .hasSize(1));
     }

@@ -47,7 +47,7 @@ class HungNodeBehindProxyClusterTest {
             List<Registration> registrations =
                     IntStream.range(0, 30).mapToObj(this::register).toList();
             awaitRenewals(registrations, 2);
-            String follower = observer.leader().orElseThrow().equals("n1") ? "n2" : "n1";
+            String follower = observer.awaitLeader().equals("n1") ? "n2" : "n1";
 
             nodes.process(follower).pause();
             awaitRenewals(registrations, 7);

@@ -18,7 +18,6 @@ import io.serviceregistry.client.InstanceUpdate;
 import io.serviceregistry.client.InstanceWatch;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.LeaseReplacedException;
-import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistrationState;
 import io.serviceregistry.client.RegistryClient;
@@ -30,6 +29,7 @@ import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.node.testkit.Shared;
+import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ class LeaseLifecycleClusterTest {
                         .allSatisfy(response -> assertThat(response.instances()).isEmpty()));
         await().atMost(WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(observer.statusesAtOneIndex().stream()
-                                .map(NodeStatus::stateDigest)
+                                .map(StatusResponse::getStateDigest)
                                 .distinct())
                         .as("SameDigestAtSameIndex")
                         .hasSize(1));
@@ -117,7 +117,7 @@ class LeaseLifecycleClusterTest {
     }
 
     @Test
-    void replacedRegistrationIsFencedPermanently() {
+    void aReplacedLeaseIsFencedPermanently() {
         // The second lease must not expire on a busy machine. The first may, and is short so that it is renewed soon.
         InstanceSpec spec = InstanceSpec.of(InstanceKey.of("fenced", "f1")).withLease(LeasePolicy.DEFAULT);
         LeasePolicy renewedOften = LeasePolicy.ofTtl(TTL).withoutRemoval();
@@ -158,7 +158,7 @@ class LeaseLifecycleClusterTest {
         InstanceSpec alive = InstanceSpec.of("reclaimed", "alive", "http://old:1");
         LeasePolicy brief = LeasePolicy.ofTtl(TTL).withoutRemoval();
         List<Registration> old = Stream.of(left, crashed, alive)
-                .map(spec -> client.keepRegistered(spec.withLease(brief)).reclaimWhenVacant())
+                .map(spec -> client.keepRegistered(spec.withLease(brief)))
                 .toList();
         old.forEach(registration -> registration.awaitRegistered(WAIT_TIMEOUT));
 
@@ -171,7 +171,9 @@ class LeaseLifecycleClusterTest {
                 .untilAsserted(() -> assertThat(old)
                         .extracting(registration -> registration.counters().reRegistrations())
                         .containsExactly(1L, 1L, 0L));
-        assertThat(old).extracting(Registration::isReplaced).containsExactly(false, false, true);
+        assertThat(old)
+                .extracting(each -> each.state() instanceof RegistrationState.Fenced)
+                .containsExactly(false, false, true);
         old.forEach(Registration::close);
         assertThat(client.discover(ServiceQuery.of("reclaimed")).instances())
                 .extracting(Instance::leaseId)

@@ -221,6 +221,16 @@ class LockAndKeyClientClusterTest {
     }
 
     @Test
+    void aLockWhoseSessionIsClosedByIdPassesOnOnlyAfterItsHolderHasStopped() {
+        try (DistributedLock lock = locks.acquire(JOB)) {
+            locks.closeSession(lock.session().id());
+
+            assertThat(locks.tryAcquire(JOB, Duration.ZERO)).isEmpty();
+        }
+        assertThat(locks.tryAcquire(JOB, Duration.ZERO)).isPresent();
+    }
+
+    @Test
     void closedSessionLosesItsKeysAndCannotWrite() {
         try (DistributedLock lock = locks.acquire(JOB)) {
             kv.putEphemeral("owner", new byte[] {1}, lock.session());

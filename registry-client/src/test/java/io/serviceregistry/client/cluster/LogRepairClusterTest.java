@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
-import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -85,8 +85,8 @@ class LogRepairClusterTest {
                 .during(ELECTIONS)
                 .untilAsserted(() -> assertThat(observer.status("n2")).hasValueSatisfying(status -> {
                     assertThat(observer.isRepairing("n2")).isTrue();
-                    assertThat(status.notReadyReason()).contains("repairing");
-                    assertThat(status.header().leaderId()).isEmpty();
+                    assertThat(status.getNotReadyReason()).contains("repairing");
+                    assertThat(status.getHeader().getLeaderId()).isEmpty();
                 }));
         nodes.start("n1");
         observer.awaitReady();
@@ -108,20 +108,21 @@ class LogRepairClusterTest {
         Files.delete(nodes.dataDirectory("n2").resolve("node.properties"));
         await().atMost(WAIT_TIMEOUT)
                 .until(() -> observer.status("n1")
-                        .filter(status -> status.header().leaderId().isEmpty())
+                        .filter(status -> status.getHeader().getLeaderId().isEmpty())
                         .isPresent());
 
         nodes.start("n2");
 
         await().atMost(WAIT_TIMEOUT)
-                .until(() -> observer.status("n2").filter(NodeStatus::ready).isPresent());
+                .until(() ->
+                        observer.status("n2").filter(StatusResponse::getReady).isPresent());
         nodes.start("n3");
     }
 
     @Test
     void aNodeThatLostItsWholeLogIsRepairedByTheSameLeader() throws IOException {
         register();
-        String leader = observer.leader().orElseThrow();
+        String leader = observer.awaitLeader();
         String follower = leader.equals("n3") ? "n2" : "n3";
         nodes.kill(follower);
         for (Path segment : files(follower).segments()) {

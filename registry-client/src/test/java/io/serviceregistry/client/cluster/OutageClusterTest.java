@@ -9,7 +9,6 @@ import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceWatch;
 import io.serviceregistry.client.LeasePolicy;
-import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistrationState.Registered;
 import io.serviceregistry.client.RegistryClient;
@@ -17,6 +16,7 @@ import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,7 +51,7 @@ class OutageClusterTest {
                 .untilAsserted(() -> assertThat(nodes.ids())
                         .allSatisfy(id -> assertThat(observer.status(id))
                                 .hasValueSatisfying(
-                                        status -> assertThat(status.ready()).isTrue())));
+                                        status -> assertThat(status.getReady()).isTrue())));
     }
 
     @AfterEach
@@ -76,7 +76,7 @@ class OutageClusterTest {
             await().atMost(WAIT_TIMEOUT)
                     .untilAsserted(() -> assertThat(observer.status(leader))
                             .hasValueSatisfying(
-                                    status -> assertThat(status.ready()).isTrue()));
+                                    status -> assertThat(status.getReady()).isTrue()));
         }
         // Wait out the new leader's grace period plus one TTL, after which an unrenewed lease would have expired.
         elapse(TTL.multipliedBy(2));
@@ -99,7 +99,7 @@ class OutageClusterTest {
                 .untilAsserted(() -> assertThat(nodes.ids())
                         .allSatisfy(id -> assertThat(observer.status(id))
                                 .hasValueSatisfying(
-                                        status -> assertThat(status.ready()).isTrue())));
+                                        status -> assertThat(status.getReady()).isTrue())));
         // Long enough for any lease that was not renewed after the restart to expire.
         elapse(TTL.multipliedBy(3));
         assertNothingWasLost(granted, registrations);
@@ -158,7 +158,7 @@ class OutageClusterTest {
         });
         await().atMost(WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(observer.statusesAtOneIndex().stream()
-                                .map(NodeStatus::stateDigest)
+                                .map(StatusResponse::getStateDigest)
                                 .distinct())
                         .as("SameDigestAtSameIndex")
                         .hasSize(1));

@@ -9,7 +9,9 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -123,10 +125,11 @@ class ReplaceMemberClusterTest {
     private void assertNoWriteIsLost() {
         await().atMost(WAIT_TIMEOUT.multipliedBy(2)).ignoreExceptions().untilAsserted(() -> {
             nodes.ids().stream().filter(id -> !nodes.isRunning(id)).forEach(nodes::start); // like a process supervisor
-            assertThat(client.listMembers().members())
-                    .filteredOn(member -> member.voter()
-                            && member.status() != null
-                            && member.status().ready())
+            assertThat(AdminCalls.of(client)
+                            .call(AdminServiceGrpc.getListMembersMethod())
+                            .getMembersList())
+                    .filteredOn(
+                            member -> member.getVoter() && member.getStatus().getReady())
                     .hasSameSizeAs(nodes.ids());
         });
         writing = false;

@@ -8,9 +8,9 @@ import io.serviceregistry.client.GrantedLease;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
-import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,7 +67,7 @@ class SnapshotClusterTest {
     @LongForm
     void nodeCatchesUpFromASnapshotAfterTheLogWasPurged() {
         String stopped = nodes.ids().stream()
-                .filter(id -> !observer.leader().orElseThrow().equals(id))
+                .filter(id -> !observer.awaitLeader().equals(id))
                 .findFirst()
                 .orElseThrow();
         nodes.kill(stopped);
@@ -82,7 +82,8 @@ class SnapshotClusterTest {
         awaitReady();
         assertSameEverywhere(granted);
         assertThat(observer.status(stopped))
-                .hasValueSatisfying(status -> assertThat(status.snapshotIndex()).isPositive());
+                .hasValueSatisfying(
+                        status -> assertThat(status.getSnapshotIndex()).isPositive());
 
         nodes.ids().forEach(nodes::kill);
         nodes.ids().forEach(nodes::start);
@@ -118,15 +119,18 @@ class SnapshotClusterTest {
         client.register(InstanceSpec.of(InstanceKey.of("pulse", "p")).withLease(LeasePolicy.withoutTtl()));
         return nodes.ids().stream()
                 .filter(id -> !id.equals(except))
-                .map(id -> observer.status(id).map(NodeStatus::snapshotIndex).orElse(0L))
+                .map(id -> observer.status(id)
+                        .map(StatusResponse::getSnapshotIndex)
+                        .orElse(0L))
                 .toList();
     }
 
     private void awaitReady() {
         await().atMost(WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.ids())
-                        .filteredOn(id ->
-                                observer.status(id).filter(NodeStatus::ready).isEmpty())
+                        .filteredOn(id -> observer.status(id)
+                                .filter(StatusResponse::getReady)
+                                .isEmpty())
                         .isEmpty());
     }
 
@@ -139,7 +143,7 @@ class SnapshotClusterTest {
         }
         await().atMost(WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(observer.statusesAtOneIndex().stream()
-                                .map(NodeStatus::stateDigest)
+                                .map(StatusResponse::getStateDigest)
                                 .distinct())
                         .as("SameDigestAtSameIndex")
                         .hasSize(1));

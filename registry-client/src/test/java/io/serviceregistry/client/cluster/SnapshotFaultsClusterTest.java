@@ -3,9 +3,9 @@ package io.serviceregistry.client.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -89,7 +89,7 @@ class SnapshotFaultsClusterTest {
         assertThat(nodes.ids()).allSatisfy(id -> assertThat(nodes.log(id)).doesNotContain("Unexpected error in"));
         await().atMost(SOAK_TIMEOUT)
                 .untilAsserted(() -> assertThat(observer.statusesAtOneIndex().stream()
-                                .map(NodeStatus::stateDigest)
+                                .map(StatusResponse::getStateDigest)
                                 .distinct())
                         .as("SameDigestAtSameIndex")
                         .hasSize(1));
@@ -288,7 +288,7 @@ class SnapshotFaultsClusterTest {
                 nodes.ids().stream().filter(id -> !id.equals(lagging)).toList();
         long last = others.stream()
                 .flatMap(id -> observer.status(id).stream())
-                .mapToLong(status -> status.header().logIndex())
+                .mapToLong(status -> status.getHeader().getLogIndex())
                 .max()
                 .orElseThrow();
         await().atMost(SOAK_TIMEOUT).pollInterval(Duration.ofMillis(50)).untilAsserted(() -> {
@@ -310,8 +310,9 @@ class SnapshotFaultsClusterTest {
     private void awaitReady(String... ids) {
         await().atMost(SOAK_TIMEOUT)
                 .untilAsserted(() -> assertThat(ids.length == 0 ? nodes.ids() : List.of(ids))
-                        .filteredOn(id ->
-                                observer.status(id).filter(NodeStatus::ready).isEmpty())
+                        .filteredOn(id -> observer.status(id)
+                                .filter(StatusResponse::getReady)
+                                .isEmpty())
                         .isEmpty());
     }
 

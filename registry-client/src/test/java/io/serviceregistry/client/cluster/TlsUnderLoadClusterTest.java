@@ -8,14 +8,16 @@ import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceWatch;
 import io.serviceregistry.client.LeasePolicy;
-import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.WatchQuery;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.NodeTlsFiles;
 import io.serviceregistry.node.testkit.TestCertificateAuthority;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.io.IOException;
@@ -101,7 +103,7 @@ class TlsUnderLoadClusterTest {
             await().atMost(SOAK_TIMEOUT)
                     .ignoreExceptions()
                     .untilAsserted(
-                            () -> assertThat(application.status(id).ready()).isTrue());
+                            () -> assertThat(application.status(id).getReady()).isTrue());
         }
     }
 
@@ -111,8 +113,8 @@ class TlsUnderLoadClusterTest {
                 .during(CONNECTION_AGE.multipliedBy(3).dividedBy(2))
                 .untilAsserted(() -> assertThat(NODES)
                         .allSatisfy(
-                                id -> assertThat(application.status(id).tls().certificateExpiresAt())
-                                        .isEqualTo(expiry)));
+                                id -> assertThat(application.status(id).getTls().getCertificateExpiresAtMillis())
+                                        .isEqualTo(expiry.toEpochMilli())));
     }
 
     /** Issues new certificates for all nodes, and returns their expiry time. */
@@ -164,8 +166,8 @@ class TlsUnderLoadClusterTest {
                     TimeUnit.MILLISECONDS);
         }
 
-        NodeStatus status(String id) {
-            return client.status(nodes.address(id));
+        StatusResponse status(String id) {
+            return AdminCalls.of(client).at(nodes.address(id)).call(AdminServiceGrpc.getStatusMethod());
         }
 
         @Override

@@ -13,14 +13,13 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.ClusterDiscovery;
 import io.serviceregistry.client.ClusterResult;
-import io.serviceregistry.client.EffectiveStatus;
+import io.serviceregistry.client.Drain;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSelection;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceWatch;
 import io.serviceregistry.client.LeasePolicy;
-import io.serviceregistry.client.OverrideRequest;
-import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.RegistryClient;
@@ -153,10 +152,10 @@ class ClientFailoverClusterTest {
                     ContinuousCaller balanced = new ContinuousCaller(() -> chosenId(balancer))) {
                 List<ContinuousCaller> callers = List.of(grpc, balanced);
                 awaitServedBy(callers, EAST);
-                OverrideScope service = OverrideScope.service("default", "loaded");
-                east.setOverride(new OverrideRequest(service, EffectiveStatus.DRAINING, "evacuation", "test", null));
+                InstanceSelection service = InstanceSelection.in("default").withService("loaded");
+                east.drain(Drain.of(service).withIfAvailable(false));
                 awaitServedBy(callers, WEST);
-                east.clearOverride(service);
+                east.undrain(service);
                 awaitServedBy(callers, EAST);
                 assertThat(callers)
                         .allSatisfy(caller -> assertThat(caller.failure).hasValue(null));

@@ -7,16 +7,15 @@ import static io.serviceregistry.node.boot.SharedFederation.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.client.ClusterChoice;
-import io.serviceregistry.client.EffectiveStatus;
-import io.serviceregistry.client.HistoryQuery;
+import io.serviceregistry.client.Drain;
 import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSelection;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
 import io.serviceregistry.client.InstanceWatch;
 import io.serviceregistry.client.LeasePolicy;
-import io.serviceregistry.client.OverrideRequest;
-import io.serviceregistry.client.OverridesQuery;
+import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RenewalStatus;
@@ -25,11 +24,16 @@ import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ServicesQuery;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchQuery;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.client.lock.DistributedLock;
 import io.serviceregistry.client.lock.LockSpec;
 import io.serviceregistry.node.boot.SharedFederation;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.Shared;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.IncidentServiceGrpc;
+import io.serviceregistry.proto.v1.ListOverridesRequest;
+import io.serviceregistry.proto.v1.SearchHistoryRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -110,6 +114,7 @@ class NamespaceHomeClusterTest {
         assertThat(client.renew(List.of(localId, leaseId)).outcomes())
                 .containsExactly(Map.entry(localId, RenewalStatus.RENEWED), Map.entry(leaseId, RenewalStatus.RENEWED));
 
+        InstanceSelection selection = InstanceSelection.of(OverrideScope.instance(key));
         List<Consumer<RegistryClient>> calls = List.of(
                 fresh -> assertThat(fresh.renew(namespace, List.of(leaseId)).outcomes())
                         .containsEntry(leaseId, RenewalStatus.RENEWED),
@@ -123,13 +128,26 @@ class NamespaceHomeClusterTest {
                                 .value()
                                 .instances())
                         .hasSize(1),
-                fresh -> fresh.setOverride(new OverrideRequest(key, EffectiveStatus.DRAINING, "maintenance", "test")),
-                fresh -> assertThat(fresh.listOverrides(OverridesQuery.all().withNamespace(namespace))
-                                .overrides())
+                fresh -> fresh.drain(Drain.of(selection).withIfAvailable(false)),
+                fresh -> assertThat(AdminCalls.of(fresh)
+                                .inHomeOf(namespace)
+                                .call(
+                                        AdminServiceGrpc.getListOverridesMethod(),
+                                        ListOverridesRequest.newBuilder()
+                                                .setNamespace(namespace)
+                                                .build())
+                                .getOverridesList())
                         .hasSize(1),
-                fresh -> fresh.clearOverride(key),
-                fresh -> assertThat(fresh.listHistory(HistoryQuery.of("orders").withNamespace(namespace))
-                                .entries())
+                fresh -> fresh.undrain(selection),
+                fresh -> assertThat(AdminCalls.of(fresh)
+                                .inHomeOf(namespace)
+                                .call(
+                                        IncidentServiceGrpc.getSearchHistoryMethod(),
+                                        SearchHistoryRequest.newBuilder()
+                                                .setNamespace(namespace)
+                                                .setService("orders")
+                                                .build())
+                                .getEntriesList())
                         .isNotEmpty(),
                 fresh -> fresh.deregister(key),
                 fresh -> fresh.kv(namespace).put("greeting", "hello".getBytes(StandardCharsets.UTF_8)),

@@ -8,10 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.serviceregistry.client.ClientTls;
-import io.serviceregistry.client.ClusterChoice;
-import io.serviceregistry.client.ConsumersQuery;
 import io.serviceregistry.client.ErrorReason;
-import io.serviceregistry.client.FeatureLevelTooLowException;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.Registration;
@@ -19,7 +16,6 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.ServiceQuery;
-import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.client.ViewQuery;
@@ -54,7 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests redirects and nodes of earlier releases with scripted nodes, which lack FederationService, over real sockets. */
+/** Tests redirects with scripted nodes, over real sockets. */
 @Timeout(180)
 class ScriptedFederationIntegrationTest {
 
@@ -71,32 +67,6 @@ class ScriptedFederationIntegrationTest {
         for (int i = open.size() - 1; i >= 0; i--) {
             open.get(i).close();
         }
-    }
-
-    @Test
-    void olderNodesServeFailoverButNeverANamedCluster() {
-        RegistryClient client = client(builder -> builder.addresses(west.address()));
-        assertThatThrownBy(() -> client.discovery(ClusterChoice.named("north")).discover(ORDERS))
-                .isInstanceOf(FeatureLevelTooLowException.class)
-                .hasMessageContaining("does not support federation");
-        assertThat(client.stats().calls().get("DiscoverInCluster").attempts()).isEqualTo(2);
-        ServiceView named = client.discovery(ClusterChoice.named("north")).view(ViewQuery.of("orders"));
-
-        client.discovery(ClusterChoice.failover(1)).discover(ORDERS);
-        client.discovery(ClusterChoice.failover(1)).view(ViewQuery.of("orders")).awaitSynced(TIMEOUT);
-        assertThat(named.current().source()).isEqualTo(ServiceSnapshot.Source.NONE);
-        assertThat(Stream.of(east, west).flatMap(node -> node.received(WatchRequest.class).stream()))
-                .singleElement()
-                .satisfies(request -> assertThat(request.getCluster()).isEmpty());
-    }
-
-    @Test
-    void aListingOfConsumersTriesEveryOlderNode() {
-        RegistryClient client = client(builder -> builder.addresses(west.address()));
-        assertThatThrownBy(() -> client.listConsumers(ConsumersQuery.of("orders")))
-                .isInstanceOf(FeatureLevelTooLowException.class)
-                .hasMessageContaining("records no consumers");
-        assertThat(client.stats().calls().get("ListConsumers").attempts()).isEqualTo(2);
     }
 
     @Test

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.EquivalentAddressGroup;
+import io.grpc.LoadBalancer;
+import io.grpc.LoadBalancerProvider;
+import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverRegistry;
@@ -12,14 +15,16 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.SynchronizationContext;
 import io.grpc.netty.NettyChannelBuilder;
+import io.serviceregistry.client.Drain;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.EmptyReason;
 import io.serviceregistry.client.GrantedLease;
 import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSelection;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
 import io.serviceregistry.client.LeasePolicy;
-import io.serviceregistry.client.OverrideRequest;
+import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.ServiceView;
@@ -38,8 +43,10 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -102,6 +109,126 @@ class RegistryNameResolverIntegrationTest {
     }
 
     @Test
+    void aChannelWithItsOwnDeadlineKeepsItAndStillBalances() {
+        register("deadline", "i-1", one.uri());
+        register("deadline", "i-2", two.uri());
+        Map<String, ?> config = Map.of("methodConfig", List.of(Map.of("name", List.of(Map.of()), "timeout", "2s")));
+        ManagedChannel channel = channel(
+                client,
+                "registry:///deadline",
+                ResolverOptions.DEFAULT,
+                builder -> builder.defaultServiceConfig(config));
+        try {
+            await().ignoreExceptions().until(() -> respondingServers(channel).equals(Set.of("one", "two")));
+            one.hang();
+            two.hang();
+            assertThat(CompletableFuture.supplyAsync(() -> NameEchoServer.fetchName(channel, Duration.ofDays(1))))
+                    .failsWithin(Duration.ofSeconds(30))
+                    .withThrowableOfType(ExecutionException.class)
+                    .withMessageContaining("DEADLINE_EXCEEDED");
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    @Test
+    void aChannelKeepsThePolicyThatItsServiceConfigNames() {
+        register("first", "i-1", one.uri());
+        register("first", "i-2", two.uri());
+        Map<String, ?> config = Map.of("loadBalancingConfig", List.of(Map.of("pick_first", Map.of())));
+        ManagedChannel channel = channel(
+                client, "registry:///first", ResolverOptions.DEFAULT, builder -> builder.defaultServiceConfig(config));
+        try {
+            assertThat(Stream.generate(() -> NameEchoServer.fetchName(channel))
+                            .limit(200)
+                            .distinct())
+                    .hasSize(1);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    @Test
+    void aChannelStillBalancesAfterItWasIdle() {
+        register("idle", "i-1", one.uri());
+        register("idle", "i-2", two.uri());
+        ManagedChannel channel = channel(client, "registry:///idle", ResolverOptions.DEFAULT);
+        try {
+            for (int round = 0; round < 3; round++) {
+                await().until(() -> respondingServers(channel).equals(Set.of("one", "two")));
+                channel.enterIdle();
+            }
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    @Test
+    void aPolicyOfTheApplicationCanBuildOnPickFirst() {
+        register("custom", "i-1", one.uri());
+        LoadBalancerRegistry policies = LoadBalancerRegistry.getDefaultRegistry();
+        LoadBalancerProvider custom = new LoadBalancerProvider() {
+            @Override
+            public boolean isAvailable() {
+                return true;
+            }
+
+            @Override
+            public int getPriority() {
+                return 5;
+            }
+
+            @Override
+            public String getPolicyName() {
+                return "custom";
+            }
+
+            @Override
+            public NameResolver.ConfigOrError parseLoadBalancingPolicyConfig(Map<String, ?> config) {
+                return policies.getProvider("pick_first").parseLoadBalancingPolicyConfig(config);
+            }
+
+            @Override
+            public LoadBalancer newLoadBalancer(LoadBalancer.Helper helper) {
+                return policies.getProvider("pick_first").newLoadBalancer(helper);
+            }
+        };
+        policies.register(custom);
+        ManagedChannel channel = channel(client, "registry:///custom", ResolverOptions.DEFAULT.withPolicy("custom"));
+        try {
+            assertThat(NameEchoServer.fetchName(channel)).isEqualTo("one");
+        } finally {
+            channel.shutdownNow();
+            policies.deregister(custom);
+        }
+    }
+
+    @Test
+    void rejectsAnUnknownPolicy() {
+        assertThatThrownBy(() -> channel(client, "registry:///rounds", ResolverOptions.DEFAULT.withPolicy("rr")))
+                .hasMessage("policy: rr (expected: one in gRPC's LoadBalancerRegistry)");
+    }
+
+    @Test
+    void aClosedClientReleasesTheScheme() {
+        register("twice", "i-1", one.uri());
+        for (int round = 0; round < 2; round++) {
+            try (RegistryClient own =
+                    RegistryClient.builder().addresses(registry.address()).build()) {
+                NameResolverRegistry.getDefaultRegistry().register(RegistryNameResolverProvider.of(own));
+                ManagedChannel channel = NettyChannelBuilder.forTarget("registry:///twice")
+                        .usePlaintext()
+                        .build();
+                try {
+                    assertThat(NameEchoServer.fetchName(channel)).isEqualTo("one");
+                } finally {
+                    channel.shutdownNow();
+                }
+            }
+        }
+    }
+
+    @Test
     void callsFailWithTheReasonIfThereIsNoInstance() {
         ManagedChannel channel = channel(client, "registry:///nobody", ResolverOptions.DEFAULT);
         try {
@@ -154,7 +281,7 @@ class RegistryNameResolverIntegrationTest {
                 new RecordingResolver("registry:///default/weighed", ResolverOptions.DEFAULT)) {
             EquivalentAddressGroup address = resolved.awaitAddresses(1).get(0);
             assertThat(address.getAttributes().get(RegistryAttributes.INSTANCE))
-                    .isEqualTo(InstanceKey.of("weighed", "i-1"));
+                    .isEqualTo(InstanceKey.of("default/weighed", "i-1"));
             assertThat(address.getAttributes().get(RegistryAttributes.ZONE)).isEqualTo("a");
             assertThat(address.getAttributes().get(RegistryAttributes.WEIGHT)).isEqualTo(7);
         }
@@ -242,10 +369,13 @@ class RegistryNameResolverIntegrationTest {
         ManagedChannel channel = channel(client, "registry:///" + service, balancing.options(), balancing.settings());
         try {
             assertThat(NameEchoServer.fetchName(channel)).isEqualTo("one");
-            client.setOverride(new OverrideRequest(key, EffectiveStatus.OUT_OF_SERVICE, "", ""));
+            InstanceSelection selection = InstanceSelection.of(OverrideScope.instance(key));
+            client.drain(Drain.of(selection)
+                    .withStatus(EffectiveStatus.OUT_OF_SERVICE)
+                    .withIfAvailable(false));
             await().untilAsserted(() -> assertThatThrownBy(() -> NameEchoServer.fetchName(channel))
                     .hasMessageContaining("no instance of default/" + service + " can be called: ALL_DRAINING"));
-            client.clearOverride(key);
+            client.undrain(selection);
             await().ignoreExceptions()
                     .until(() -> NameEchoServer.fetchName(channel).equals("one"));
         } finally {
@@ -286,6 +416,31 @@ class RegistryNameResolverIntegrationTest {
                     .allSatisfy(result -> assertThat(
                                     ids(result.getAddressesOrError().getValue()))
                             .containsAnyOf("i-1", "i-2"));
+        }
+    }
+
+    @Test
+    void dropsTheLastExpiredInstanceIfOnlyPassingOnesAreWanted() {
+        register("strict", "i-1", one.uri());
+        try (RecordingResolver resolved = new RecordingResolver(
+                "registry:///strict", ResolverOptions.DEFAULT.withView(ViewQuery::withPassingOnly))) {
+            assertThat(ids(resolved.awaitAddresses(1))).containsExactly("i-1");
+            client.register(InstanceSpec.of("strict", "i-1", one.uri())
+                    .withLease(new LeasePolicy(Duration.ofSeconds(1), Duration.ZERO)));
+            await().untilAsserted(() -> assertThat(resolved.latest).isEmpty());
+        }
+    }
+
+    @Test
+    void dropsTheHolderOfAnExclusiveTagWhenItExpires() {
+        InstanceSpec holder = InstanceSpec.of("led", "i-1", one.uri()).withExclusiveTags(Set.of("primary"));
+        client.register(holder);
+        try (RecordingResolver resolved = new RecordingResolver("registry:///led", ResolverOptions.DEFAULT)) {
+            assertThat(ids(resolved.awaitAddresses(1))).containsExactly("i-1");
+
+            client.register(holder.withLease(new LeasePolicy(Duration.ofSeconds(1), Duration.ZERO)));
+
+            await().untilAsserted(() -> assertThat(resolved.latest).isEmpty());
         }
     }
 

@@ -6,7 +6,6 @@ import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import io.serviceregistry.node.testkit.ParserFuzzer.NeverThrown;
 import java.net.URI;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,7 +16,7 @@ class TargetsFuzzTest {
     void targets() {
         ParserFuzzer.text(getClass(), "registry:///shop/pay%6Dents", IllegalArgumentException.class, text -> {
             RegistryTarget target = RegistryTarget.parse(URI.create(text));
-            assertThat(List.of(target.namespace(), target.service())).allMatch(name -> name.matches("[^/]+"));
+            assertThat(target.namespace() + '/' + target.service()).matches("[^/]*/[^/]+");
         });
     }
 

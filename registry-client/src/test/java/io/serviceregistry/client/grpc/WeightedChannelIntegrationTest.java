@@ -17,9 +17,8 @@ import io.serviceregistry.client.OverridesQuery;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.ServiceView;
+import io.serviceregistry.client.TrafficShiftPage;
 import io.serviceregistry.client.ViewQuery;
-import io.serviceregistry.client.WeightOverride;
-import io.serviceregistry.client.WeightOverridePage;
 import io.serviceregistry.client.WeightOverrideRequest;
 import io.serviceregistry.client.WeightScope;
 import io.serviceregistry.client.testkit.NameEchoServer;
@@ -196,12 +195,16 @@ class WeightedChannelIntegrationTest {
         scopes.forEach(scope -> client.setWeightOverride(WeightOverrideRequest.of(scope, 5)));
         OverridesQuery query = OverridesQuery.all().withNamespace("paged").withPageSize(2);
 
-        WeightOverridePage first = client.listWeightOverrides(query);
-        WeightOverridePage last = client.listWeightOverrides(query.withPageToken(first.nextPageToken()));
+        TrafficShiftPage first = client.listTrafficShifts(query);
+        TrafficShiftPage last = client.listTrafficShifts(query.withPageToken(first.nextPageToken()));
 
-        assertThat(first.overrides()).extracting(WeightOverride::scope).isEqualTo(scopes.subList(0, 2));
-        assertThat(last.overrides()).extracting(WeightOverride::scope).isEqualTo(scopes.subList(2, 3));
-        assertThat(last.hasNext()).isFalse();
+        assertThat(first.overrides())
+                .extracting(entry -> entry.override().scope())
+                .isEqualTo(scopes.subList(0, 2));
+        assertThat(last.overrides())
+                .extracting(entry -> entry.override().scope())
+                .isEqualTo(scopes.subList(2, 3));
+        assertThat(last.nextPageToken()).isEmpty();
     }
 
     /** Registers an instance in zone a that never completes a handshake, and runs the check once a channel has dialed it. */

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the check with the jar names of several packagings. {@code .ci/applications} runs it with real libraries. */
+/** Tests the check with the jar names of several packagings. {@code tests/applications} runs it with real libraries. */
 class DependencyCheckTest {
     private final Map<String, String> jars = new HashMap<>();
     private final DependencyCheck check = new DependencyCheck(

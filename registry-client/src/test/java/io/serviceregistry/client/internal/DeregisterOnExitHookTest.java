@@ -108,7 +108,7 @@ class DeregisterOnExitHookTest {
 
     private AutoRenewedRegistration register(RegistrationOptions options) {
         AutoRenewedRegistration registration = new AutoRenewedRegistration(
-                InstanceSpec.of("payments", "i-" + registrations.size(), "http://10.0.0.7:8080"),
+                InstanceSpec.of("default/payments", "i-" + registrations.size(), "http://10.0.0.7:8080"),
                 options,
                 new RegistrationDependencies(
                         scheduler,

@@ -43,7 +43,9 @@ import io.serviceregistry.client.testkit.FakeWatchStreams;
 import io.serviceregistry.client.testkit.ManualScheduler;
 import io.serviceregistry.client.testkit.NthCallFault;
 import io.serviceregistry.client.testkit.TestResponses;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DeregisterRequest;
+import io.serviceregistry.proto.v1.ListMembersRequest;
 import io.serviceregistry.proto.v1.ListMembersResponse;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,7 +71,7 @@ class ExceptionRecoveryTest {
 
     private static final Duration SETTLE_TIME = Duration.ofSeconds(70);
 
-    private final InstanceSpec spec = InstanceSpec.of("payments", "i-1", "http://10.0.0.7:8080")
+    private final InstanceSpec spec = InstanceSpec.of("default/payments", "i-1", "http://10.0.0.7:8080")
             .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(9)));
 
     private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.serviceregistry.client");
@@ -138,7 +140,7 @@ class ExceptionRecoveryTest {
             Executor executor = fault.wrap(Executor.class, Runnable::run);
             InstantSource clock = fault.wrap(InstantSource.class, () -> Instant.EPOCH);
             LiveServiceView view = new LiveServiceView(
-                    ViewQuery.of("payments"),
+                    ViewQuery.of("default/payments"),
                     ClusterChoice.DEFAULT,
                     new LiveServiceView.Environment(
                             scheduler,
@@ -153,7 +155,8 @@ class ExceptionRecoveryTest {
                                     () -> {},
                                     ConnectionGate.OPEN),
                             new ListenerNotifier(executor, executor),
-                            clock));
+                            clock,
+                            List.of("a:7400")));
             fault.arm();
             view.start();
             for (int revision = 7; revision < 12; revision++) {
@@ -222,7 +225,8 @@ class ExceptionRecoveryTest {
                     caller, new RequestIdAllocator("client"), Duration.ofSeconds(20), Duration.ofSeconds(2));
             fault.arm();
             for (int call = 0; call < 3; call++) {
-                CompletableFuture<ListMembersResponse> members = calls.listMembers();
+                CompletableFuture<ListMembersResponse> members = calls.call(
+                        AdminServiceGrpc.getListMembersMethod(), ListMembersRequest.getDefaultInstance(), null);
                 scheduler.advance(Duration.ofSeconds(20));
                 assertThat(members).isCompleted();
             }

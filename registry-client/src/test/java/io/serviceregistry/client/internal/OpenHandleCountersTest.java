@@ -61,7 +61,7 @@ class OpenHandleCountersTest {
         List<AutoRenewedRegistration> all = new ArrayList<>();
         for (String id : List.of("i-1", "i-2")) {
             AutoRenewedRegistration registration = new AutoRenewedRegistration(
-                    InstanceSpec.of("payments", id, "http://10.0.0.7:8080")
+                    InstanceSpec.of("default/payments", id, "http://10.0.0.7:8080")
                             .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(9))),
                     RegistrationOptions.DEFAULT,
                     environment);
@@ -88,8 +88,8 @@ class OpenHandleCountersTest {
         FakeWatchStreams toOne = new FakeWatchStreams();
         FakeWatchStreams toTwo = new FakeWatchStreams();
         List<LiveServiceView> all = List.of(
-                view(ViewQuery.of("payments"), toOne),
-                view(ViewQuery.of("payments").withFallback("http://10.0.0.7:8080"), toTwo));
+                view(ViewQuery.of("default/payments"), toOne),
+                view(ViewQuery.of("default/payments").withFallback("http://10.0.0.7:8080"), toTwo));
         assertThat(OpenHandleCounters.views(all)).isEqualTo(new Views(2, 0, 0, 1, 0, 0, 0, 1, null));
 
         follow(toOne, "cluster", 7);
@@ -118,7 +118,7 @@ class OpenHandleCountersTest {
     @Test
     void countsOpenWatchesByState() {
         FakeWatchStreams nodes = new FakeWatchStreams();
-        LiveServiceView view = view(ViewQuery.of("payments"), nodes);
+        LiveServiceView view = view(ViewQuery.of("default/payments"), nodes);
         List<ReconnectingWatch> all = List.of(view.watch());
         assertThat(OpenHandleCounters.watches(all)).isEqualTo(new Watches(1, 0));
         follow(nodes, "cluster", 7);
@@ -142,7 +142,8 @@ class OpenHandleCountersTest {
         LiveServiceView view = new LiveServiceView(
                         query,
                         ClusterChoice.DEFAULT,
-                        new LiveServiceView.Environment(scheduler, () -> watches, notifier, () -> Instant.EPOCH))
+                        new LiveServiceView.Environment(
+                                scheduler, () -> watches, notifier, () -> Instant.EPOCH, List.of("a:7400")))
                 .start();
         scheduler.drain();
         return view;

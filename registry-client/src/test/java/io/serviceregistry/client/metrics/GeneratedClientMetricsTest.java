@@ -1,8 +1,12 @@
 package io.serviceregistry.client.metrics;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.micrometer.core.instrument.search.RequiredSearch;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.testkit.GeneratedFile;
 import io.serviceregistry.testkit.ReferenceTable;
@@ -10,6 +14,7 @@ import io.serviceregistry.testkit.SourceComments;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -26,8 +31,11 @@ class GeneratedClientMetricsTest {
         try (var node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 var client = RegistryClient.builder()
                         .addresses("127.0.0.1:" + node.getLocalPort())
+                        .callDeadline(Duration.ofMillis(100))
                         .build()) {
             new RegistryClientMetrics(client).bindTo(meters);
+            assertThatThrownBy(() -> client.discover(ServiceQuery.of("payments")))
+                    .isInstanceOf(RegistryException.class);
             new ServiceViewMetrics(client, client.view(ViewQuery.of("payments"))).bindTo(meters);
             for (ClientMetric metric : ClientMetric.values()) {
                 RequiredSearch series = meters.get(metric.meter());

@@ -21,8 +21,10 @@ import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchQuery;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
@@ -92,7 +94,7 @@ class RegistryClientMetricsIntegrationTest {
         metrics.bindTo(meters);
         keepRegistered("p1").awaitRegistered(TIMEOUT);
         client.register(spec("p1"));
-        await().untilAsserted(() -> assertThat(value("registry.client.registrations.ended", "state", "fenced"))
+        await().untilAsserted(() -> assertThat(value("registry.client.registrations", "state", "fenced"))
                 .isEqualTo(1));
         assertThat(value("registry.client.renewals", "outcome", "replaced")).isEqualTo(1);
         assertThat(value("registry.client.reregistrations")).isZero();
@@ -130,7 +132,8 @@ class RegistryClientMetricsIntegrationTest {
             lostMetrics.bindTo(meters);
 
             // A call to a specific node fails after three attempts, not at its deadline.
-            assertThatThrownBy(() -> lost.status(unusedAddress)).isInstanceOf(UnavailableException.class);
+            assertThatThrownBy(() -> AdminCalls.of(lost).at(unusedAddress).call(AdminServiceGrpc.getStatusMethod()))
+                    .isInstanceOf(UnavailableException.class);
 
             assertThat(calls("Status", "not_applied").count()).isEqualTo(1);
             assertThat(calls("Status", "ok").count()).isZero();
@@ -197,6 +200,7 @@ class RegistryClientMetricsIntegrationTest {
     @Test
     void everyMetricIsRegisteredAndDescribed() {
         metrics.bindTo(meters);
+        client.discover(ServiceQuery.of("payments"));
         try (ServiceView view = client.view(ViewQuery.of("payments"));
                 ServiceViewMetrics viewMetrics = new ServiceViewMetrics(client, view)) {
             viewMetrics.bindTo(meters);
@@ -221,14 +225,17 @@ class RegistryClientMetricsIntegrationTest {
     }
 
     @Test
-    void theNumberOfMetersIsFixed() {
+    void theMetersOfAMethodAppearWithItsFirstCall() {
         metrics.bindTo(meters);
-        int before = meters.getMeters().size();
-        keepRegistered("p1").awaitRegistered(TIMEOUT);
+        assertThat(meters.find("registry.client.calls")
+                        .tag("method", "Discover")
+                        .meters())
+                .isEmpty();
         client.discover(ServiceQuery.of("payments"));
+        // The client also asks for the members by itself.
         assertThat(meters.getMeters())
-                .hasSize(before)
-                .hasSize(METERS + METERS_PER_METHOD * client.stats().calls().size());
+                .filteredOn(meter -> !"ListMembers".equals(meter.getId().getTag("method")))
+                .hasSize(METERS + METERS_PER_METHOD);
         metrics.bindTo(meters);
         client.discover(ServiceQuery.of("payments"));
         assertThat(calls("Discover", "ok").count()).as("bound once").isEqualTo(2);

@@ -17,6 +17,7 @@ public final class FakeMemberSource implements ClusterMemberLister {
 
     private final SerialScheduler scheduler;
     private final Map<String, String> reachable = new HashMap<>();
+    private final Map<String, String> aliases = new HashMap<>();
     private final List<Long> pollTimesNanos = new ArrayList<>();
     private final List<String> contacted = new ArrayList<>();
     private Collection<String> retained = List.of();
@@ -44,6 +45,11 @@ public final class FakeMemberSource implements ClusterMemberLister {
         reachable.put(address, nodeId);
     }
 
+    /** Makes an address resolve to another. */
+    public void setAlias(String alias, String address) {
+        aliases.put(alias, address);
+    }
+
     /** Makes all later requests for the member list fail. */
     public void failPolls() {
         failing = true;
@@ -68,7 +74,7 @@ public final class FakeMemberSource implements ClusterMemberLister {
     public CompletableFuture<ListMembersResponse> members() {
         pollTimesNanos.add(scheduler.nowNanos());
         return failing
-                ? CompletableFuture.failedFuture(new IllegalStateException("nobody answers"))
+                ? CompletableFuture.failedFuture(new IllegalStateException("no node responds"))
                 : CompletableFuture.completedFuture(response);
     }
 
@@ -79,6 +85,12 @@ public final class FakeMemberSource implements ClusterMemberLister {
         return nodeId == null
                 ? CompletableFuture.failedFuture(new IllegalStateException("nobody is there"))
                 : CompletableFuture.completedFuture(TestResponses.follower(nodeId, "n1", "", 1));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> isAnyAdvertised(List<String> configured, List<String> advertised) {
+        return CompletableFuture.completedFuture(
+                configured.stream().anyMatch(address -> advertised.contains(aliases.getOrDefault(address, address))));
     }
 
     @Override

@@ -24,7 +24,7 @@ public final class TestInstances {
 
     /** Returns an UP instance with lease 1, the default weight and no zone. */
     public static Instance up(String id) {
-        return up(InstanceSpec.of("payments", id, "http://" + id + ":80"));
+        return up(InstanceSpec.of("default/payments", id, "http://" + id + ":80"));
     }
 
     /** Returns an UP instance for each id. */
@@ -45,7 +45,7 @@ public final class TestInstances {
     /** Returns instances like {@link #up(int)}, on the loopback port 1, for code that really connects. */
     public static List<Instance> refusing(int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> up(InstanceSpec.of("payments", "i-" + i, "http://127.0.0.1:1/" + i)))
+                .mapToObj(i -> up(InstanceSpec.of("default/payments", "i-" + i, "http://127.0.0.1:1/" + i)))
                 .toList();
     }
 
@@ -82,17 +82,26 @@ public final class TestInstances {
                 instance.spec(),
                 instance.leaseId(),
                 status,
-                new StatusOverride(OverrideScope.instance(instance.key()), status, "a reason", "an operator", 0));
+                new StatusOverride(OverrideScope.instance(instance.key()), status, "a reason", "an operator", 0, ""));
     }
 
     /** Returns a copy of the instance whose lease has expired, but which self-preservation keeps healthy. */
     public static Instance preserved(Instance instance) {
+        return retained(instance, true);
+    }
+
+    /** Returns a retained instance as the registry lists it beside a live one. */
+    public static Instance standby(Instance instance) {
+        return retained(instance, false);
+    }
+
+    private static Instance retained(Instance instance, boolean healthy) {
         return new Instance(
                 instance.spec(),
                 1,
                 EffectiveStatus.LAPSED,
                 true,
-                true,
+                healthy,
                 null,
                 1,
                 1,
@@ -100,6 +109,8 @@ public final class TestInstances {
                 0,
                 ChangeReason.HELD,
                 1,
+                0,
+                null,
                 0,
                 null);
     }
@@ -134,6 +145,21 @@ public final class TestInstances {
             InstanceSpec spec, long leaseId, EffectiveStatus status, @Nullable StatusOverride override) {
         boolean healthy = status.isHealthy();
         return new Instance(
-                spec, leaseId, status, false, healthy, override, 1, 1, 0, 0, ChangeReason.REGISTERED, 0, 0, null);
+                spec,
+                leaseId,
+                status,
+                false,
+                healthy,
+                override,
+                1,
+                1,
+                0,
+                0,
+                ChangeReason.REGISTERED,
+                0,
+                0,
+                null,
+                0,
+                null);
     }
 }

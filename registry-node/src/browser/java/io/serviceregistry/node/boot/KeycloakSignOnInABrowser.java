@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Runs the Keycloak section of the guide to single sign-on, on a node with TLS that also accepts the tokens of a Kubernetes API server. It
@@ -38,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KeycloakSignOnInABrowser {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String ON_A_DESKTOP = "BROWSER=true registryctl login --provider-ca company-ca.pem";
     private static final String CART = "system:serviceaccount:default:cart";
     private static final String INTRUDER = "system:serviceaccount:default:intruder";
 
@@ -55,7 +59,7 @@ class KeycloakSignOnInABrowser {
 
     private static WorkstationShell shell;
     private static Chromium chromium;
-    private static String guide;
+    private static SignOnGuide guide;
     private static String keycloak;
     private static String keycloakAdmin;
     private static String ui;
@@ -71,11 +75,15 @@ class KeycloakSignOnInABrowser {
         ui = "https://127.0.0.1:" + ports.get(1);
         atCluster = "export REGISTRY_ADDRESSES=127.0.0.1:" + ports.get(0) + " REGISTRY_CA=ca.pem\n";
         asOperator = atCluster + "export REGISTRY_TOKEN_FILE=admin.token\n";
-        guide = Files.readString(Path.of("../docs/guides/sign-on.md"))
-                .replace("https://login.example.com", keycloak)
-                .replace("https://registry.example.com", ui)
-                .replace("registry.example.com:7401", "127.0.0.1:" + ports.get(0))
-                .replace("/etc/service-registry", home.toString());
+        guide = new SignOnGuide(Map.of(
+                "https://login.example.com",
+                keycloak,
+                "https://registry.example.com",
+                ui,
+                "registry.example.com:7401",
+                "127.0.0.1:" + ports.get(0),
+                "/etc/service-registry",
+                home.toString()));
         shell = new WorkstationShell(
                 home, Path.of("target/sign-on"), variable("KEYCLOAK_HOME").resolve("bin"));
         shell.run("""
@@ -99,13 +107,13 @@ class KeycloakSignOnInABrowser {
                   --hostname %s --http-host 127.0.0.1 --https-port %d --http-enabled true --http-port %d \\
                   --https-certificate-file "$PWD/company-ca.pem" --https-certificate-key-file "$PWD/keycloak.key"
                 """.formatted(keycloak, httpsPort, httpPort));
-        awaitOutput(server, "Listening on");
+        server.awaitOutput("Listening on");
         Files.writeString(home.resolve("realm.json"), REALM);
-        Files.writeString(home.resolve("registry-client.json"), printed("protocolMappers"));
+        Files.writeString(home.resolve("registry-client.json"), guide.block("protocolMappers"));
         shell.run("""
                 kcadm.sh config credentials --server %s --realm master --user admin --password admin
                 kcadm.sh create realms -f realm.json
-                """.formatted(keycloakAdmin) + printed("kcadm.sh"));
+                """.formatted(keycloakAdmin) + guide.block("kcadm.sh"));
     }
 
     private static void startNode(List<Integer> ports) throws Exception {
@@ -140,10 +148,10 @@ class KeycloakSignOnInABrowser {
                 .replace("~", home.toString()));
         yaml.writeValue(
                 home.resolve("node.yaml").toFile(),
-                yaml.readerForUpdating(config).readValue(printed("realms/company")));
+                yaml.readerForUpdating(config).readValue(guide.block("realms/company")));
         shell.start("exec registry-node --config node.yaml");
-        shell.run(
-                asOperator + "registryctl cluster bootstrap\n" + printed("grant set") + """
+        shell.run(asOperator + "registryctl cluster bootstrap\n" + guide.block("grant set")
+                + """
                 registryctl grant set jwt@k8s:%s --allow register:cart
                 registryctl grant set jwt:%s --allow 'operate:*/*'
                 registryctl register cart --id other-zone --zone eu-1a --ttl 1h
@@ -177,7 +185,7 @@ class KeycloakSignOnInABrowser {
         assertThat(shell.run(asOperator + "registryctl discover cart")).contains("1 of 2 instances gets no calls");
         Chromium.saveScreenshots(page, "keycloak");
 
-        Script commands = shell.start(printed("registryctl login"));
+        Script commands = shell.start(guide.block("registryctl login"));
         confirmCode(commands, "ana");
         assertThat(commands.awaitExit(0))
                 .contains("Signed in to the cluster prod", "Logged out of the cluster prod")
@@ -207,9 +215,8 @@ class KeycloakSignOnInABrowser {
     @Test
     void concurrentProcessesRenewTheLoginAndLogoutRevokesIt() throws Exception {
         logIn("ana", 0);
-        Path file = home.resolve(
-                shell.run("ls state/service-registry/logins/*.json").strip());
-        String first = expire(file);
+        Path file = shell.loginFile();
+        String first = shell.expireLogin();
 
         List<Script> commands = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -218,12 +225,46 @@ class KeycloakSignOnInABrowser {
         for (Script command : commands) {
             assertThat(command.awaitExit(0)).contains("jwt:/platform").doesNotContain("renew");
         }
-        assertThat(expire(file)).isNotEqualTo(first);
+        assertThat(shell.expireLogin()).isNotEqualTo(first);
 
         String copy = Files.readString(file);
         shell.run(atCluster + "registryctl logout");
         Files.writeString(file, copy);
         assertThat(shell.start(atCluster + "registryctl whoami").awaitExit(7)).contains("has expired", "invalid_grant");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"browser, 200", "device, 300"})
+    void aLoginOutlivesAKeyRotation(String flow, int priority) throws Exception {
+        if (flow.equals("browser")) {
+            Script login = shell.start(atCluster + ON_A_DESKTOP);
+            Page page = chromium.open(login.awaitOutput(Pattern.quote(keycloak) + "\\S+(?=\n)"));
+            enterPassword(page, "ana");
+            assertThat(page.locator("body")).containsText("You can close this page");
+            assertThat(login.awaitExit(0)).doesNotContain("warning");
+        } else {
+            logIn("ana", 0);
+        }
+        String oldKey = shell.expireLoginAndReadKeyId();
+
+        shell.run("kcadm.sh create components -r company -s name=next -s providerId=rsa-generated"
+                + " -s providerType=org.keycloak.keys.KeyProvider -s 'config.priority=[\"" + priority + "\"]'");
+
+        assertThat(shell.run(atCluster + "registryctl whoami --timeout 1m")).contains("jwt:/platform");
+        assertThat(shell.expireLoginAndReadKeyId()).isNotEqualTo(oldKey);
+    }
+
+    @Test
+    void aDesktopUsesACodeIfTheClientLacksTheLoopbackRedirect() throws Exception {
+        JsonNode client = JSON.readTree(guide.block("protocolMappers"));
+        replaceClient(((ObjectNode) client.deepCopy()).set("redirectUris", JSON.valueToTree(List.of(ui + "/ui/"))));
+        try {
+            Script login = shell.start(atCluster + ON_A_DESKTOP);
+            confirmCode(login, "ana");
+            assertThat(login.awaitExit(0)).contains("does not accept the redirect URI", "Signed in");
+        } finally {
+            replaceClient(client);
+        }
     }
 
     @Test
@@ -233,7 +274,7 @@ class KeycloakSignOnInABrowser {
         assertThat(signIn("nina").getByRole(AriaRole.ALERT)).containsText("claim groups");
 
         // Without the mappers, Keycloak issues only an ID token for the audience, and that has no groups.
-        ObjectNode client = (ObjectNode) JSON.readTree(printed("protocolMappers"));
+        ObjectNode client = (ObjectNode) JSON.readTree(guide.block("protocolMappers"));
         JsonNode mappers = client.remove("protocolMappers");
         replaceClient(client);
         try {
@@ -256,14 +297,6 @@ class KeycloakSignOnInABrowser {
         shell.run("kcadm.sh create partialImport -r company -f import.json");
     }
 
-    /** Makes a stored login look expired, and returns its JWT. */
-    private static String expire(Path file) throws IOException {
-        ObjectNode login = (ObjectNode) JSON.readTree(file.toFile());
-        JSON.writeValue(
-                file.toFile(), login.put("renew_at", "2020-01-01T00:00:00Z").put("expires_at", "2020-01-01T00:00:00Z"));
-        return login.get("jwt").asText();
-    }
-
     private static Page signIn(String user) {
         Page page = chromium.open(ui + "/ui/");
         page.getByText("single sign-on").click();
@@ -278,7 +311,7 @@ class KeycloakSignOnInABrowser {
     }
 
     private static void confirmCode(Script login, String user) throws IOException {
-        Page page = chromium.open(awaitOutput(login, Pattern.quote(keycloak) + "\\S+user_code=\\S+(?=\n)"));
+        Page page = chromium.open(login.awaitOutput(Pattern.quote(keycloak) + "\\S+user_code=\\S+(?=\n)"));
         enterPassword(page, user);
         page.locator("[name=accept]").click();
         assertThat(page.locator("body")).containsText("Device Login Successful");
@@ -289,20 +322,6 @@ class KeycloakSignOnInABrowser {
         page.locator("#username").fill(user);
         page.locator("#password").fill(user);
         page.locator("#kc-login").click();
-    }
-
-    /** Returns the first match of a pattern in the output of a running script. */
-    private static String awaitOutput(Script script, String regex) throws IOException {
-        Pattern pattern = Pattern.compile(regex);
-        await().atMost(TIMEOUT)
-                .until(() -> !script.process().isAlive()
-                        || pattern.matcher(script.output()).find());
-        assertThat(script.output()).containsPattern(pattern);
-        return pattern.matcher(script.output())
-                .results()
-                .findFirst()
-                .orElseThrow()
-                .group();
     }
 
     /** Returns the accepted changes that the audit log attributes to a user. */
@@ -316,18 +335,6 @@ class KeycloakSignOnInABrowser {
             }
         }
         return changes;
-    }
-
-    /** Returns the guide's only code block that contains a text. */
-    private static String printed(String text) {
-        List<String> blocks = Pattern.compile("(?ms)^ *```\\w*\n(.*?)^ *```$")
-                .matcher(guide)
-                .results()
-                .map(block -> block.group(1))
-                .filter(block -> block.contains(text))
-                .toList();
-        assertThat(blocks).as(text).hasSize(1);
-        return blocks.get(0);
     }
 
     private static String user(String name, String... groups) {

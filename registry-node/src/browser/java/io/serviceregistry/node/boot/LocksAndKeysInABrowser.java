@@ -14,7 +14,6 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +69,7 @@ class LocksAndKeysInABrowser {
     }
 
     @Test
-    void closingTheSessionOfAHolderPassesItsLockToTheWaiter() throws Exception {
+    void closingTheSessionOfAHolderPassesItsLockOnOnceTheHolderHasNoticed() throws Exception {
         String holder = openSession("jobs/a");
         String waiter = openSession("jobs/b");
         String token = acquire(holder, MARKUP).get("token").asText();
@@ -93,6 +92,10 @@ class LocksAndKeysInABrowser {
         row(page, "jobs/a").getByRole(AriaRole.BUTTON).click();
         click(page, "Close session");
         assertThat(row(page, "jobs/a")).hasCount(0);
+        assertThat(http.ok("GET", "n1", API + "/locks/holder?name=jobs/leader", "")
+                        .hasNonNull("lock"))
+                .isFalse();
+        http.ok("DELETE", "n1", API + "/sessions/" + holder + "?request_id.client_id=jobs/a&request_id.sequence=2", "");
         page.getByRole(AriaRole.LINK, named("Locks")).click();
         assertThat(row(page, "jobs/leader")).containsText("session " + waiter + "10.0.0.8:8080");
     }
@@ -231,18 +234,11 @@ class LocksAndKeysInABrowser {
     }
 
     @Test
-    void explainsALowFeatureLevelAndADisabledStore(@TempDir Path other) throws Exception {
-        NodeTestHooks older = new NodeTestHooks() {
-            @Override
-            public int supportedLevel() {
-                return FeatureLevel.LOCKS - 1;
-            }
-        };
-        try (InProcessCluster old = new InProcessCluster(1, other, InProcessCluster.QUICK_STOP, id -> older)) {
-            Page page = chromium.open(old.http("n1") + "/ui/#/locks");
+    void explainsADisabledStore(@TempDir Path other) throws Exception {
+        try (InProcessCluster disabled =
+                new InProcessCluster(1, other, "kv: {enabled: false}\n" + InProcessCluster.QUICK_STOP)) {
+            Page page = chromium.open(disabled.http("n1") + "/ui/#/keys");
             Locator notice = page.locator("section .notice");
-            assertThat(notice).containsText("Locks require feature level 7, but the cluster is at level 6");
-            page.getByRole(AriaRole.LINK, named("Keys")).click();
             assertThat(notice).containsText("The key-value store is disabled on n1");
             Chromium.saveScreenshots(page, "keys-disabled");
             page.close();
@@ -274,7 +270,8 @@ class LocksAndKeysInABrowser {
     }
 
     private static String openSession(String name) throws Exception {
-        String request = "{\"name\": \"%s\", \"ttl_millis\": 3600000}".formatted(name);
+        String request = """
+                {"name": "%s", "ttl_millis": 3600000, "request_id": {"client_id": "%s", "sequence": 1}}""".formatted(name, name);
         return http.ok("POST", "n1", API + "/sessions", request)
                 .at("/session/id")
                 .asText();

@@ -189,15 +189,20 @@ class OperatorTasksInABrowser {
         assertThat(row(page, "m1")).containsText("UP");
     }
 
-    /** Uses plain HTTP under a host name, where browsers do not provide {@code crypto.subtle}. */
+    /** Browsers do not provide {@code crypto.subtle} over plain HTTP under a host name. */
+    @Test
+    void creatingATokenRequiresASecureContext() {
+        Page page = openTokenForm(LOAD_BALANCER);
+        page.getByLabel("Name", exactly()).fill("insecure");
+        page.getByLabel("Service, lock or key", exactly()).fill("*");
+        page.getByRole(AriaRole.BUTTON, named("Create token")).click();
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("requires HTTPS or localhost");
+    }
+
     @Test
     void anAdministratorCreatesListsAndRevokesTokens() throws Exception {
         String note = "<img src=x onerror=window.ran=1>";
-        Page page = chromium.open(LOAD_BALANCER + "/ui/#/tokens");
-        page.getByRole(AriaRole.BUTTON, named("Sign in")).click();
-        page.locator("input[name=token]").fill(OPERATOR);
-        page.keyboard().press("Enter");
-        page.getByText("Create token…").click();
+        Page page = openTokenForm(nodes.http("n1"));
         page.getByLabel("Name", exactly()).fill("deploy_bot");
         page.getByLabel("Service, lock or key", exactly()).fill("pay*");
         page.getByLabel("Description").fill(note);
@@ -231,6 +236,15 @@ class OperatorTasksInABrowser {
         page.getByRole(AriaRole.BUTTON, named("Revoke")).click();
         assertThat(page.locator(".empty")).hasText("No tokens have been created.");
         assertThat(http.withToken(token).status("GET", "n1", "/v1/whoami", "")).isEqualTo(401);
+    }
+
+    private static Page openTokenForm(String origin) {
+        Page page = chromium.open(origin + "/ui/#/tokens");
+        page.getByRole(AriaRole.BUTTON, named("Sign in")).click();
+        page.locator("input[name=token]").fill(OPERATOR);
+        page.keyboard().press("Enter");
+        page.getByText("Create token…").click();
+        return page;
     }
 
     private static void register(String namespace, String service, String id, String host, String fields)

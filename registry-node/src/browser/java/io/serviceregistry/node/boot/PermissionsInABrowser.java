@@ -142,7 +142,10 @@ class PermissionsInABrowser {
 
     private void signsInByAFileAndOut(Page page) throws Exception {
         page.getByLabel("Or load it from a file")
-                .setInputFiles(Files.writeString(directory.resolve("token"), "\ufeff" + OPERATOR + "\r\n", UTF_16LE));
+                .setInputFiles(Files.writeString(directory.resolve("token"), OPERATOR + "\r\n", UTF_16LE));
+        assertThat(page.locator("[role=alert]")).containsText("token is not UTF-8");
+        page.getByLabel("Or load it from a file")
+                .setInputFiles(Files.writeString(directory.resolve("token"), "\ufeff" + OPERATOR + "\r\n"));
         assertThat(page.locator(".caller")).containsText("operator:root");
         assertThat(page.locator(TBODY + " tr")).hasCount(3);
         page.locator(".caller button").click();

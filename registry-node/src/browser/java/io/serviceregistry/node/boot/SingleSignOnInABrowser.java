@@ -16,6 +16,8 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -158,8 +160,10 @@ class SingleSignOnInABrowser {
                 .as("the page outlives its first token")
                 .isEqualTo(true);
 
+        List<String> renewals = new ArrayList<>();
         page.route("**/token", route -> {
             if (route.request().postData().contains("refresh_token")) {
+                renewals.add(route.request().postData());
                 route.abort();
             } else {
                 route.resume();
@@ -173,6 +177,7 @@ class SingleSignOnInABrowser {
         page.waitForFunction("() => window.table === undefined");
         assertThat(page.getByLabel("Reason")).hasValue("half typed");
         assertThat(page).hasURL(Pattern.compile("/payments\\?tab=traffic$"));
+        assertThat(renewals).isNotEmpty().allMatch(form -> form.contains("scope=openid"));
 
         page.context().clearCookies();
         assertThat(page.locator(".sign-in")).containsText("Your session has expired");

@@ -33,8 +33,6 @@ class TrafficInABrowser {
     private static InProcessCluster nodes;
     private static Chromium chromium;
 
-    private InProcessCluster cluster = nodes;
-
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT.toMillis());
@@ -157,7 +155,7 @@ class TrafficInABrowser {
         Page page = open("overview");
         page.request()
                 .get(
-                        cluster.http("n1") + instances("shop", "ledger"),
+                        nodes.http("n1") + instances("shop", "ledger"),
                         RequestOptions.create().setHeader("registry-reported-service", "billing"));
         page.getByLabel("Drain zone west").click();
         assertThat(effect(page)).containsText("2 services would have no healthy instance");
@@ -196,6 +194,15 @@ class TrafficInABrowser {
     }
 
     @Test
+    void theFormOfAHostCoversAllNamespaces() {
+        Page page = open("overview?dialog=override&namespace=default&on=service");
+        page.locator("select[name=on]").selectOption("host");
+        assertThat(page.locator("dialog select[name=namespace]")).hasValue("*");
+        page.locator("select[name=on]").selectOption("service");
+        assertThat(page.locator("dialog select[name=namespace]")).hasValue("default");
+    }
+
+    @Test
     void aConfirmationCoversOnlyTheOutageThatWasShown() throws Exception {
         register("racks", "first", "f1", "rack", "1");
         Page page = open("hosts?host=rack.example.com");
@@ -209,7 +216,13 @@ class TrafficInABrowser {
                 .hasSize(1);
 
         UiLocators.drainDespiteOutage(page);
-        assertThat(page.getByLabel("Drains")).containsText(Pattern.compile("all namespaces.*in (3h 59m|4h)"));
+        Pattern whileOccupied = Pattern.compile("all namespaces.*4h.* after its last instance");
+        assertThat(page.getByLabel("Drains")).containsText(whileOccupied);
+        page.getByLabel("Drains").getByText("Edit…").click();
+        page.getByLabel("Owner").fill("editor");
+        submit(page);
+        assertThat(page.getByLabel("Drains")).containsText("editor");
+        assertThat(page.getByLabel("Drains")).containsText(whileOccupied);
         page.getByText("Undrain…").click();
         submit(page);
     }
@@ -221,7 +234,7 @@ class TrafficInABrowser {
         Page page = open("services/race/web");
         page.route("**/overrides:drain", route -> {
             if (!route.request().postData().contains("dry_run")) {
-                page.request().delete(cluster.http("n1") + instances("race", "web") + "/w2");
+                page.request().delete(nodes.http("n1") + instances("race", "web") + "/w2");
             }
             route.resume();
         });
@@ -257,44 +270,6 @@ class TrafficInABrowser {
         }
     }
 
-    @Test
-    void drainsAndWeightsWorkDuringAnUpgrade(@TempDir Path directory) throws Exception {
-        NodeTestHooks older = new NodeTestHooks() {
-            @Override
-            public int supportedLevel() {
-                return FeatureLevel.WEIGHTS;
-            }
-        };
-        try (InProcessCluster old = new InProcessCluster(1, directory, InProcessCluster.QUICK_STOP, id -> older)) {
-            cluster = old;
-            awaitLevel(old, FeatureLevel.WEIGHTS);
-            register("default", "pay", "p1", "a", "1");
-            register("default", "pay", "p2", "b", "2");
-            Page page = open("services/default/pay?tab=traffic");
-            assertThat(page.getByLabel("Stop calls to version=2")).hasAttribute("title", Pattern.compile("level 12"));
-            openTab(page, "Instances");
-            UiLocators.follow(page, "p1");
-            page.getByLabel("Weight of p1").click();
-            submitForAnHour(page);
-            UiLocators.follow(page, "pay");
-            openTab(page, "Traffic");
-            JsonNode before = override("weight-overrides", "default");
-            page.getByLabel("Edit the weight").click();
-            page.getByLabel("Weight", exactly()).fill("300");
-            submit(page);
-            openTab(page, "Instances");
-            assertThat(row(page, "p1")).containsText("75.0%");
-            assertSameNote(before, override("weight-overrides", "default"));
-
-            UiLocators.follow(page, "Overview");
-            page.getByLabel("Drain zone b").click();
-            submit(page);
-            page.getByLabel("Undrain zone b").click();
-            submit(page);
-            chromium.closePages();
-        }
-    }
-
     private static void assertSameNote(JsonNode before, JsonNode after) {
         assertThat(after.get("reason").asText()).isEqualTo("planned");
         assertThat(after.get("expires_at_millis").asLong())
@@ -325,7 +300,7 @@ class TrafficInABrowser {
     }
 
     private Page open(String route) {
-        return chromium.open(cluster.http("n1") + "/ui/#/" + route);
+        return chromium.open(nodes.http("n1") + "/ui/#/" + route);
     }
 
     private JsonNode override(String list, String namespace) throws Exception {
@@ -343,6 +318,6 @@ class TrafficInABrowser {
     }
 
     private JsonNode send(String method, String path, String body) throws Exception {
-        return new ClusterHttpClient(cluster).ok(method, "n1", path, body);
+        return new ClusterHttpClient(nodes).ok(method, "n1", path, body);
     }
 }

@@ -1,13 +1,20 @@
 package io.serviceregistry.node.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.nimbusds.jwt.SignedJWT;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /** Runs bash scripts in a home directory of their own, with the launchers of this checkout on the {@code PATH}. Not thread-safe. */
 final class WorkstationShell implements AutoCloseable {
@@ -15,6 +22,15 @@ final class WorkstationShell implements AutoCloseable {
     record Script(Process process, Path log) {
         String output() throws IOException {
             return Files.readString(log);
+        }
+
+        /** Returns the first match of a pattern in the output of a running script. */
+        String awaitOutput(String regex) throws IOException {
+            Pattern pattern = Pattern.compile(regex);
+            await().atMost(Duration.ofMinutes(3))
+                    .until(() -> !process.isAlive() || pattern.matcher(output()).find());
+            assertThat(output()).containsPattern(pattern);
+            return pattern.matcher(output()).results().findFirst().orElseThrow().group();
         }
 
         /** Waits for the script, asserts its exit code, and returns its output. */
@@ -45,6 +61,8 @@ final class WorkstationShell implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         builder.environment().keySet().removeIf(name -> name.matches("REGISTRY_(ADDRESSES|CA|CERT|KEY|TOKEN.*)"));
+        // Like a server without a display, unless a script sets BROWSER.
+        builder.environment().keySet().removeIf(name -> name.matches("BROWSER|SSH_.*|.*DISPLAY"));
         builder.environment().put("PATH", path);
         builder.environment().put("XDG_STATE_HOME", home.resolve("state").toString());
         builder.environment().put("REGISTRYCTL_NO_BUILD", "1");
@@ -59,6 +77,25 @@ final class WorkstationShell implements AutoCloseable {
 
     String run(String script) throws IOException, InterruptedException {
         return start(script).awaitExit(0);
+    }
+
+    /** Returns the file of the only login of {@code registryctl}. */
+    Path loginFile() throws IOException, InterruptedException {
+        return home.resolve(run("ls state/service-registry/logins/*.json").strip());
+    }
+
+    /** Makes the login look expired, and returns its JWT. */
+    String expireLogin() throws IOException, InterruptedException {
+        File file = loginFile().toFile();
+        ObjectMapper json = new ObjectMapper();
+        ObjectNode login = (ObjectNode) json.readTree(file);
+        json.writeValue(file, login.put("renew_at", "2020-01-01T00:00:00Z").put("expires_at", "2020-01-01T00:00:00Z"));
+        return login.get("jwt").asText();
+    }
+
+    /** Makes the login look expired, and returns the id of the key that has signed its JWT. */
+    String expireLoginAndReadKeyId() throws Exception {
+        return SignedJWT.parse(expireLogin()).getHeader().getKeyID();
     }
 
     @Override

@@ -124,19 +124,19 @@ class ZoneOutageInABrowser {
     }
 
     private void countsHeldInstancesLikeTheApiAndTheMetrics(Page page) throws Exception {
-        assertThat(rows(page, "Zones").first()).containsText(Pattern.compile("eu-1c0 / 4.*4HELD.*297REMOVED"));
+        assertThat(rows(page, "Zones").first()).containsText(Pattern.compile("eu-1c2 / 4.*4HELD.*297REMOVED"));
         assertThat(page.getByLabel("Summary"))
-                .containsText(Pattern.compile("596 of 600 .*only held instances: ledger"));
+                .containsText(Pattern.compile("598 of 600 .*only held instances: ledger"));
         assertThat(rows(page, "Services that lost instances").nth(1))
                 .containsText(Pattern.compile("payments.*1 / 3.*2HELD"));
         assertThat(http.ok("GET", "n1", "/v1/namespaces", "")
                         .at("/namespaces/0/healthy")
                         .asInt())
-                .isEqualTo(596);
+                .isEqualTo(598);
         assertThat(metrics().sum("registry_instances_by_health", "health", "healthy"))
-                .isEqualTo(596);
+                .isEqualTo(598);
         assertThat(metrics().sum("registry_instances_by_health", "health", "held"))
-                .isEqualTo(4);
+                .isEqualTo(2);
         follow(page, "Services");
         assertThat(row(page, "payments")).containsText(Pattern.compile("1 / 3.*2HELD"));
         assertThat(page.getByLabel("Filter by status")).containsText("4HELD");
@@ -167,7 +167,7 @@ class ZoneOutageInABrowser {
         assertThat(summary)
                 .containsText(Pattern.compile(
                         "301 leases expired in eu-1c, starting at [-0-9 ]*" + format("HH:mm:ss", expired) + " UTC "));
-        assertThat(summary).containsText("Zone eu-1c has no healthy instance left");
+        assertThat(summary).containsText("Zone eu-1c has no live instance left");
         assertThat(summary).containsText("299 services lost 301 instances");
         assertThat(rows(page, "Unavailable services").locator("th")).hasText("ledger");
         assertThat(metrics().sum("registry_service_unavailable", "service_name", "ledger"))

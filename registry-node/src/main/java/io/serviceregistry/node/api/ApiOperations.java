@@ -1,18 +1,23 @@
 package io.serviceregistry.node.api;
 
 import io.serviceregistry.node.api.federation.FederationOperations;
-import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.BackupOperations;
 import io.serviceregistry.node.api.operation.ConsumerLister;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.operation.GrantOperations;
 import io.serviceregistry.node.api.operation.KeyValueOperations;
 import io.serviceregistry.node.api.operation.LockOperations;
+import io.serviceregistry.node.api.operation.MembershipOperations;
+import io.serviceregistry.node.api.operation.NamespaceDeleter;
 import io.serviceregistry.node.api.operation.NamespaceLister;
+import io.serviceregistry.node.api.operation.OverrideOperations;
+import io.serviceregistry.node.api.operation.QuotaOperations;
 import io.serviceregistry.node.api.operation.RecentChangesReader;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.operation.RemoteLister;
 import io.serviceregistry.node.api.operation.RemoteOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
+import io.serviceregistry.node.api.operation.StatusOperations;
 import io.serviceregistry.node.api.operation.StatusOverrideLister;
 import io.serviceregistry.node.api.operation.TrafficExplainer;
 import io.serviceregistry.node.api.operation.TrafficOperations;
@@ -24,11 +29,15 @@ public record ApiOperations(
         DiscoveryOperations discovery,
         WatchOperations watches,
         ConsumerLister consumers,
-        AdminOperations administration,
-        StatusOverrideLister overrides,
+        StatusOperations status,
+        MembershipOperations membership,
+        OverrideOperations overrides,
+        StatusOverrideLister overrideLister,
         TrafficOperations traffic,
         BackupOperations backups,
         NamespaceLister namespaces,
+        NamespaceDeleter namespaceDeleter,
+        QuotaOperations quotas,
         RecentChangesReader pastChanges,
         GrantOperations granting,
         ServiceHistoryReader history,
@@ -36,4 +45,5 @@ public record ApiOperations(
         LockOperations locks,
         KeyValueOperations keys,
         RemoteOperations remotes,
+        RemoteLister remoteLister,
         FederationOperations federation) {}

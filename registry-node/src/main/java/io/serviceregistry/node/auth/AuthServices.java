@@ -33,6 +33,7 @@ public record AuthServices(
         CallerAuthenticator authenticator,
         CallerRateLimiter rateLimiter,
         MissingPermissionTracker missingPermissions,
+        TokenUseRecorder tokenUses,
         ConsumerTracker consumers,
         AuditLog audit) {
     private static final long FLUSH_INTERVAL_MILLIS = 500;
@@ -58,6 +59,7 @@ public record AuthServices(
                 authenticator,
                 rateLimiter,
                 missing,
+                new TokenUseRecorder(clock),
                 new ConsumerTracker(clock),
                 new AuditLog(audit, clock));
     }

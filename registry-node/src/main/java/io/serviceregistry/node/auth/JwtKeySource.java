@@ -2,9 +2,9 @@ package io.serviceregistry.node.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.serviceregistry.internal.file.InvalidTextException;
+import io.serviceregistry.internal.file.TextFileReader;
 import io.serviceregistry.node.config.section.JwtConfig;
-import io.serviceregistry.node.config.value.ConfigException;
-import io.serviceregistry.node.config.value.TextFileReader;
 import io.serviceregistry.node.net.tls.TrustedRoots;
 import io.serviceregistry.node.time.Clock;
 import java.io.ByteArrayOutputStream;
@@ -99,7 +99,9 @@ record JwtKeySource(JwtConfig config, Clock clock) {
         String token;
         try {
             token = TextFileReader.read(file).strip();
-        } catch (IOException | ConfigException e) {
+        } catch (InvalidTextException e) {
+            throw new IOException(config.setting(JwtConfig.KEYS_TOKEN_FILE) + ": " + file + ": " + e.getMessage(), e);
+        } catch (IOException e) {
             throw new IOException(config.setting(JwtConfig.KEYS_TOKEN_FILE) + " cannot be read ("
                     + e.getClass().getSimpleName() + ')');
         }

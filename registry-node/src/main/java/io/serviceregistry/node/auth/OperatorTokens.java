@@ -1,9 +1,9 @@
 package io.serviceregistry.node.auth;
 
+import io.serviceregistry.internal.file.InvalidTextException;
+import io.serviceregistry.internal.file.TextFileReader;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.section.AuthConfig;
-import io.serviceregistry.node.config.value.ConfigException;
-import io.serviceregistry.node.config.value.TextFileReader;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
@@ -71,7 +71,7 @@ public final class OperatorTokens {
         String where = AuthConfig.OPERATORS + ": " + from + ": ";
         try {
             return parse(TextFileReader.read(from).lines().toList()).map(where::concat);
-        } catch (ConfigException e) {
+        } catch (InvalidTextException e) {
             return Optional.of(where + e.getMessage());
         } catch (NoSuchFileException e) {
             namesByHash = Map.of();

@@ -34,6 +34,12 @@ public final class RequestCredentials {
     private final Optional<Token> token;
     private final Optional<ClientCertificateIdentity> certificate;
 
+    /** The credentials of the same request from which {@link #withFallbackToken} made these, or null. */
+    private @Nullable RequestCredentials original;
+
+    /** Unsynchronized: a race only causes a second authentication. */
+    private @Nullable String callerName;
+
     private RequestCredentials(String authorization, Optional<ClientCertificateIdentity> certificate) {
         this.hasAuthorizationHeader = !authorization.isEmpty();
         this.token = authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
@@ -71,9 +77,27 @@ public final class RequestCredentials {
 
     /** Returns these credentials with a token from the body of the request, unless that is blank or there is an {@code Authorization} header. */
     public RequestCredentials withFallbackToken(String fallback) {
-        return hasAuthorizationHeader || fallback.isBlank()
-                ? this
-                : new RequestCredentials(BEARER + fallback, certificate);
+        if (hasAuthorizationHeader || fallback.isBlank()) {
+            return this;
+        }
+        RequestCredentials withToken = new RequestCredentials(BEARER + fallback, certificate);
+        withToken.original = equals(NONE) ? null : this;
+        return withToken;
+    }
+
+    /** Returns the name that admission control has found for these credentials, or null if it has found none. */
+    public @Nullable String callerName() {
+        return callerName;
+    }
+
+    /** Stores the caller's name, so that counting the request needs no second authentication. */
+    public void setCallerName(String name) {
+        if (callerName == null) { // threads share the constants, and must not keep writing to them
+            callerName = name;
+        }
+        if (original != null) {
+            original.callerName = name;
+        }
     }
 
     private static Optional<String> findPassword(String authorization) {

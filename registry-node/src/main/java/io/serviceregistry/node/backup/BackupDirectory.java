@@ -14,7 +14,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -25,8 +24,9 @@ import java.util.stream.Stream;
  *
  * @param dataDir the node's data directory
  * @param reserveBytes the space that backups leave free for the Raft log, if they are on the file system of {@code dataDir}
+ * @param maxShare the share of the file system that all files in the directory may use together
  */
-public record BackupDirectory(Path path, BackupFileNaming series, Path dataDir, long reserveBytes) {
+public record BackupDirectory(Path path, BackupFileNaming series, Path dataDir, long reserveBytes, double maxShare) {
 
     /** Returns the backups of the series, newest first. */
     List<Entry> list() throws IOException {
@@ -41,6 +41,16 @@ public record BackupDirectory(Path path, BackupFileNaming series, Path dataDir, 
         }
     }
 
+    /** Returns true if the files in the directory, including those of other series, exceed their share of the file system. */
+    boolean isOverLimit() throws IOException {
+        long totalBytes = Files.getFileStore(path).getTotalSpace(); // 0 if the file system does not report it
+        try (Stream<Path> files = Files.list(path)) {
+            // File.length returns 0 for a file that another node has just deleted.
+            return totalBytes > 0
+                    && files.mapToLong(file -> file.toFile().length()).sum() > maxShare * totalBytes;
+        }
+    }
+
     Path fileOf(Entry entry) {
         return path.resolve(entry.fileName());
     }
@@ -51,14 +61,12 @@ public record BackupDirectory(Path path, BackupFileNaming series, Path dataDir, 
      * @param stillTrusted checked last; if it is false, the backup is discarded
      * @return the new file
      */
-    Path write(CatalogView view, BackupMetadata origin, BooleanSupplier stillTrusted) throws IOException {
+    Path write(String fileName, CatalogView view, BackupMetadata origin, BooleanSupplier stillTrusted)
+            throws IOException {
         if (!Files.isDirectory(path)) {
             Files.createDirectories(path, FileMode.OWNER_ONLY_DIRECTORY.attributesFor(path));
         }
-        Path target = path.resolve(series.fileName(
-                Instant.ofEpochMilli(origin.takenAtUnixMillis()),
-                view.image().logIndex(),
-                view.image().instances()));
+        Path target = path.resolve(fileName);
         try (StagedFile staged = StagedFile.createNamed(target, series.temporaryName())) {
             staged.write(channel -> writeContent(channel, view, origin));
             BackupFile.verify(staged.path());

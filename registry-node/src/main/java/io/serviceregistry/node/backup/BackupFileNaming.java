@@ -40,6 +40,11 @@ public final class BackupFileNaming {
         return prefix + TIME.format(takenAt) + '+' + logIndex + '+' + instances + ".backup";
     }
 
+    /** Returns the name of the backup from before the last finalized upgrade. It is not part of the series, so retention ignores it. */
+    String beforeUpgradeName() {
+        return prefix + "before-upgrade.backup";
+    }
+
     /** Returns the temporary file name that a backup has until it is verified. */
     String temporaryName() {
         return '.' + prefix + "partial";

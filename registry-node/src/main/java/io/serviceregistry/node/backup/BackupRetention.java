@@ -1,6 +1,7 @@
 package io.serviceregistry.node.backup;
 
 import io.serviceregistry.node.backup.BackupFileNaming.Entry;
+import java.util.Comparator;
 import java.util.List;
 
 /** Selects the backups of a series that may be deleted. Has no side effects. */
@@ -12,6 +13,15 @@ final class BackupRetention {
         return series.stream()
                 .filter(old ->
                         series.stream().filter(other -> supersedes(other, old)).count() >= keep)
+                .toList();
+    }
+
+    /** Returns the backups in the order in which they make room: redundant ones first, and then by age. */
+    static List<Entry> leastUsefulFirst(List<Entry> series) {
+        List<Entry> redundant = expired(series, 1);
+        return series.stream()
+                .sorted(Comparator.comparing((Entry entry) -> !redundant.contains(entry))
+                        .thenComparing(Entry::takenAt))
                 .toList();
     }
 

@@ -5,9 +5,11 @@ import io.serviceregistry.node.codec.CorruptSnapshotException;
 import io.serviceregistry.node.codec.file.BackupFile;
 import io.serviceregistry.node.codec.file.BackupMetadata;
 import io.serviceregistry.node.config.section.BackupConfig;
+import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Takes a backup whenever the last good one is older than the interval. After a restart, the newest intact file counts as the last good
  * one, so restarts neither delay nor multiply backups.
  *
- * <p>{@link #run} is called by one thread, which it may block for as long as the directory does. The metrics are thread-safe.
+ * <p>{@link #run} and {@link #backUpBefore} are called by one thread, which they may block for as long as the directory does. The metrics are thread-safe.
  */
 public final class BackupScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
@@ -79,6 +81,33 @@ public final class BackupScheduler {
         }
     }
 
+    /**
+     * Replaces the backup from before an upgrade, unless the cluster has already reached the given feature level.
+     *
+     * @throws UncheckedIOException if the backup fails, which is also logged and counted
+     */
+    public void backUpBefore(int level) {
+        try {
+            CatalogView view =
+                    source.currentView().orElseThrow(() -> new IOException("no majority confirms the state"));
+            if (view.image().featureLevel() < level) {
+                Path file = directory.write(
+                        directory.series().beforeUpgradeName(),
+                        view,
+                        source.origin(clock.wallMillis()),
+                        source::isTrusted);
+                LOG.info("Wrote and verified backup {} before the feature level rises to {}", file, level);
+            }
+        } catch (IOException e) {
+            failures.increment();
+            LOG.warn(
+                    "The upgrade is not finalized, because the backup to {} failed: {}",
+                    directory.path(),
+                    e.toString());
+            throw new UncheckedIOException("the backup to " + directory.path() + " failed: " + e, e);
+        }
+    }
+
     /** Returns the age of the last good backup in seconds; infinite if there is none. */
     public double ageSeconds() {
         Long last = lastGoodNanos;
@@ -125,11 +154,30 @@ public final class BackupScheduler {
         if (view.isEmpty()) {
             return false;
         }
-        Path file = directory.write(view.get(), source.origin(wallMillis), source::isTrusted);
+        StateImage image = view.get().image();
+        String name =
+                directory.series().fileName(Instant.ofEpochMilli(wallMillis), image.logIndex(), image.instances());
+        Path file = directory.write(name, view.get(), source.origin(wallMillis), source::isTrusted);
         lastGoodNanos = startNanos;
         LOG.info("Wrote and verified backup {}", file);
         deleteExpired();
+        deleteOverLimit(name);
         return true;
+    }
+
+    private void deleteOverLimit(String newest) throws IOException {
+        for (Entry entry : BackupRetention.leastUsefulFirst(directory.list())) {
+            if (!directory.isOverLimit()) {
+                return;
+            }
+            if (entry.fileName().equals(newest)) {
+                continue;
+            }
+            Files.deleteIfExists(directory.fileOf(entry));
+            LOG.info(
+                    "Deleted backup {}, because the directory exceeds its share of the disk. To retain more, set backup.dir",
+                    directory.fileOf(entry));
+        }
     }
 
     private void deleteExpired() throws IOException {

@@ -18,20 +18,24 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Connects a {@link BackupScheduler} to a node that has {@code backup.dir} set. */
+/** Connects a {@link BackupScheduler} to a voter whose backups are enabled. */
 record BackupSchedulerWiring(NodeConfig config, ClusterTopology roster, RegistryEngine engine)
         implements BackupScheduler.Source {
     private static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(5);
 
+    /** The share of the data's file system that the default directory may use. The rest is for the data and for other programs. */
+    private static final double MAX_DEFAULT_SHARE = 0.1;
+
     /** Registers the metrics, and runs the schedule on {@code thread} until that is shut down. */
-    void start(LocalMembership membership, NodeMetrics metrics, ScheduledExecutorService thread) {
+    BackupScheduler start(LocalMembership membership, NodeMetrics metrics, ScheduledExecutorService thread) {
         BackupFileNaming series = new BackupFileNaming(
                 roster.id(), config.node().id(), membership.info().record().bootstrapNodes());
         BackupDirectory directory = new BackupDirectory(
                 config.backup().dir().orElseThrow(),
                 series,
                 config.node().dataDir(),
-                config.raft().logReserveBytes());
+                config.raft().logReserveBytes(),
+                config.backup().isDefaultDir() ? MAX_DEFAULT_SHARE : 1);
         BackupScheduler schedule = new BackupScheduler(config.backup(), directory, this, new SystemClock());
         metrics.gauge(MetricDefinition.BACKUP_AGE, schedule::ageSeconds);
         metrics.gauge(
@@ -39,6 +43,7 @@ record BackupSchedulerWiring(NodeConfig config, ClusterTopology roster, Registry
                 () -> config.backup().interval().toMillis() / 1e3);
         metrics.counter(MetricDefinition.BACKUP_FAILURES, schedule::failures);
         runAfter(Duration.ZERO, schedule, thread);
+        return schedule;
     }
 
     private static void runAfter(Duration delay, BackupScheduler schedule, ScheduledExecutorService thread) {

@@ -2,7 +2,7 @@ package io.serviceregistry.node.boot;
 
 import io.grpc.BindableService;
 import io.serviceregistry.node.api.ApiOperations;
-import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.cluster.NodeHealth;
 import io.serviceregistry.node.api.operation.DiagnosticOperations;
 import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
@@ -11,6 +11,7 @@ import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.metrics.MetricHistory;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.metrics.RequestMetrics;
+import io.serviceregistry.node.metrics.SlowRequestLog;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.net.listener.ProtocolServer;
@@ -43,6 +44,7 @@ import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /** Builds a node's servers for clients: gRPC, HTTP and each enabled {@link OptionalProtocol}. All call the same API operations. */
 record ClientProtocolServers(NodeComponents node, ApiOperations operations, NodeMetrics metrics) {
@@ -56,8 +58,14 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
     /** Builds and starts the enabled servers. The gRPC port is listening before any class of the HTTP server is loaded. */
     void startAll(ServerStarter starter) throws IOException, PortInUseException {
         NodeConfig config = node.config;
-        RequestMetrics calls = new RequestMetrics(metrics);
-        MetricsScraper scraper = new MetricsScraper(metrics, node.admission::view, node.clock);
+        RequestMetrics calls = new RequestMetrics(
+                metrics,
+                node.admission::callerName,
+                node.auth.consumers().requests(),
+                new SlowRequestLog(
+                        config.log().slowRequest(), LoggerFactory.getLogger(SlowRequestLog.class)::warn, node.clock));
+        MetricsScraper scraper =
+                new MetricsScraper(metrics, node.admission::view, node.auth.consumers()::isInUse, node.clock);
         DiagnosticOperations diagnostics = new DiagnosticOperations(
                 node.admission,
                 new DiagnosticReports(config, node.roster, node.admission::view, scraper, node.threads.scrapes())
@@ -95,6 +103,7 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
                 node.tls.mode(),
                 config.ui().oidc(),
                 node.threads.searches(),
+                node.self::health,
                 node.stalls::failure));
         for (var protocol : OptionalProtocol.enabledIn(config, OptionalProtocol.OnHttp.class)) {
             http.add(protocol.api(), protocol.routes().apply(context(calls), servers::add));
@@ -140,10 +149,11 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
             NodeTlsMode tls,
             Optional<OidcConfig> oidc,
             Executor searches,
+            Supplier<NodeHealth> health,
             Supplier<Optional<String>> failure) {
         ApiOperations operations = node.operations();
         return List.of(
-                new NodeHealthRoutes(operations.administration()::self, failure),
+                new NodeHealthRoutes(health, failure),
                 metricsRoutes,
                 new ScrapeTargetRoutes(operations.discovery(), node.background()),
                 new RestRoutes(
@@ -151,20 +161,15 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
                         node.cluster().id(),
                         node.rpc(),
                         new SecureRandom()),
-                new SimpleApiRoutes(
-                        operations.registrations(),
-                        operations.discovery(),
-                        operations.administration()::self,
-                        node.random()),
+                new SimpleApiRoutes(operations.registrations(), operations.discovery(), health, node.random()),
                 new UiRoutes(node.cluster(), tls, oidc),
                 new UiDataRoutes(operations.discovery().catalog(), operations.consumers(), searches, node.clock()),
-                new MetricHistoryRoutes(operations.administration(), history));
+                new MetricHistoryRoutes(operations.status(), history));
     }
 
     private MetricHistory metricHistory() {
-        AdminOperations admin = operations.administration();
         MetricHistory history = new MetricHistory(
-                metrics, () -> admin.self().ready(), () -> admin.self().instances(), node.clock);
+                metrics, node::isReady, () -> node.admission.view().image().instances(), node.clock);
         var unused = node.threads.timer().scheduleWithFixedDelay(history::tick, 0, 1, TimeUnit.SECONDS);
         return history;
     }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** Converts the node's configuration into the settings of its components. */
 final class ComponentSettingsMapper {
@@ -49,7 +50,7 @@ final class ComponentSettingsMapper {
                 raft.logSegmentBytes());
     }
 
-    static EngineSettings engine(NodeConfig config, int supportedLevel) {
+    static EngineSettings engine(NodeConfig config, Supplier<FeatureLevelSupport> levels) {
         WatchConfig watch = config.watch();
         WriteQueueLimits lanes = new WriteQueueLimits(
                 config.limits().queueCommands(),
@@ -58,7 +59,7 @@ final class ComponentSettingsMapper {
                 config.kv().maxBytesPerSecond());
         return new EngineSettings(
                 config.self().id(),
-                new FeatureLevelSupport(supportedLevel, !config.upgrade().autoFinalize()),
+                levels,
                 config.agreement().intervalEntries(),
                 new WatchLimits(watch.historyChanges(), watch.historyBytes(), watch.maxWatches()),
                 WriteBatchConfig.of(config.lease().tick(), lanes, config.clusterSettings()),

@@ -6,7 +6,6 @@ import io.serviceregistry.node.boot.logging.EmbeddedLogLevels;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.config.value.HostPort;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.time.Clock;
@@ -155,8 +154,7 @@ public final class EmbeddedRegistry implements AutoCloseable {
     private void awaitReady() {
         Clock clock = new SystemClock();
         long startNanos = clock.monotonicNanos();
-        // The feature level is raised a few ticks after the election, and the first request may need the newest level.
-        while (!node.isReady() || node.featureLevel() < FeatureLevel.NEWEST) {
+        while (!node.isReady()) {
             if (clock.monotonicNanos() - startNanos > READY_TIMEOUT.toNanos()
                     || Thread.currentThread().isInterrupted()) {
                 throw new IllegalStateException("the embedded registry is not ready after " + READY_TIMEOUT
@@ -177,11 +175,11 @@ public final class EmbeddedRegistry implements AutoCloseable {
               data-dir: "%s"
             membership:
               allow-bootstrap: true
+            backup:
+              keep: 0
             raft:
               election-timeout-min: 150ms
               election-timeout-max: 300ms
-            kv:
-              enabled: true
             checks:
               allow: loopback
             stop:

@@ -2,8 +2,8 @@ package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.section.CompatApiConfig;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
 import io.serviceregistry.node.net.limits.PortQuotas;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.ProtocolServer;
 import io.serviceregistry.node.net.tls.NodeTls;

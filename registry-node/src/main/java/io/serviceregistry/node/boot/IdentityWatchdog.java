@@ -1,12 +1,11 @@
 package io.serviceregistry.node.boot;
 
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.value.HostPort;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.fault.FaultKind;
 import io.serviceregistry.node.identity.IdentityMonitor;
 import io.serviceregistry.node.identity.Refusal;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -38,9 +37,11 @@ record IdentityWatchdog(VoterComponents voter, NodeComponents node) implements R
                 monitor.rememberReporters(addresses);
                 node.faults.onFault(FaultKind.WRONG_DIRECTORY, refusal.get().message(), null);
             } else {
-                NodeStatusReport status = node.self.status();
-                boolean countsGenerations = status.featureLevel() >= FeatureLevel.VOTER_IDENTITY;
-                monitor.identity().save(votersIfReady(status), countsGenerations, node.clock.wallMillis());
+                monitor.identity()
+                        .save(
+                                votersIfReady(node.self.status()),
+                                node.hooks.identifiesDirectories(),
+                                node.clock.wallMillis());
                 var unused = monitor.poll(addresses);
             }
         } catch (IOException e) {
@@ -55,8 +56,8 @@ record IdentityWatchdog(VoterComponents voter, NodeComponents node) implements R
                 .collect(Collectors.toCollection(HashSet::new));
     }
 
-    private Set<String> votersIfReady(NodeStatusReport status) {
-        return status.ready() && voter.raft.isInConfiguration()
+    private Set<String> votersIfReady(StatusResponse status) {
+        return status.getReady() && voter.raft.isInConfiguration()
                 ? voter.raft.consensus().committedVoters().orElse(Collections.emptySortedSet())
                 : Set.of();
     }

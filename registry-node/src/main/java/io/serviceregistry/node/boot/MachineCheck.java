@@ -59,7 +59,9 @@ record MachineCheck(NodeConfig config, long heapBytes, Consumer<String> warnings
         }
         Path data = config.node().dataDir();
         try {
-            if (Files.exists(data) && existing.toRealPath().startsWith(data.toRealPath())) {
+            if (!config.backup().isDefaultDir()
+                    && Files.exists(data)
+                    && existing.toRealPath().startsWith(data.toRealPath())) {
                 warnings.accept(
                         subject + " is inside node.data-dir through a symbolic link, so it does not outlive the data");
             }

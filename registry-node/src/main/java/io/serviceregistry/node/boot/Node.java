@@ -123,18 +123,13 @@ public final class Node {
     }
 
     private synchronized void publishReadiness() {
-        boolean ready = components.self.status().acceptsTraffic();
+        boolean ready = components.self.health().acceptsTraffic();
         servers.forEach(server -> server.setServing(ready));
     }
 
     /** Returns true if this node can serve requests: it has recently completed a read barrier, and has a known leader. */
     public boolean isReady() {
         return components.isReady();
-    }
-
-    /** Returns the feature level of this node's replicated state. */
-    int featureLevel() {
-        return components.engine.state().views().current().image().featureLevel();
     }
 
     /**

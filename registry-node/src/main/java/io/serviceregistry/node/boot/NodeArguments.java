@@ -109,6 +109,10 @@ record NodeArguments(Mode mode, String config, String file, RestoreOptions resto
                     require(
                             !value.isEmpty() && !value.startsWith("--"),
                             name + (name.equals(LOCK_WAIT) ? " needs a duration" : " needs a file"));
+                    require(
+                            !value.equals("-")
+                                    || !List.of(CONFIG, "--export-log").contains(name),
+                            name + " cannot use standard input or output");
                 }
                 default -> throw usageError("unknown argument " + MessageEscaper.quote(name));
             }

@@ -4,11 +4,15 @@ import io.serviceregistry.node.api.cluster.LeaderLossLogger;
 import io.serviceregistry.node.api.cluster.OverloadReporter;
 import io.serviceregistry.node.api.incident.IncidentLogger;
 import io.serviceregistry.node.boot.threads.NodeThreads;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.fault.FaultKind;
 import io.serviceregistry.node.net.limits.ClientBacklog;
+import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.node.replication.read.CoalescedReadBarrier;
 import io.serviceregistry.node.time.CacheSweeper;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Runs a node's proposer thread and its periodic tasks. The tasks end when the node's executors are shut down. */
@@ -16,6 +20,8 @@ final class NodeBackgroundTasks {
     private static final Duration TICK_PERIOD = Duration.ofSeconds(1);
 
     private static final Duration OVERLOAD_REPORT_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration TOKEN_USE_TIMEOUT = Duration.ofSeconds(5);
 
     private final NodeComponents node;
     private final NodeThreads threads;
@@ -61,6 +67,18 @@ final class NodeBackgroundTasks {
         proposing = false;
     }
 
+    /** Records the uses of tokens in the log. Below the feature level for that, they stay in memory. */
+    CompletableFuture<Void> recordTokenUses() {
+        return node.auth
+                .tokenUses()
+                .flush(uses -> node.admission.view().image().featureLevel() < uses.requiredLevel()
+                        ? CompletableFuture.completedFuture(false)
+                        : node.engine
+                                .writes()
+                                .submit(WritePriority.LEAVE, LoggedCommand.internal(uses), TOKEN_USE_TIMEOUT)
+                                .thenApply(result -> result.outcome().equals(CommandOutcome.DONE)));
+    }
+
     private void propose() {
         try {
             while (proposing) {
@@ -86,6 +104,9 @@ final class NodeBackgroundTasks {
         }
         threads.completions().execute(node.quotas.clients().reconnects()::tick);
         threads.completions().execute(node.responses::tick);
+        threads.completions().execute(() -> {
+            var unused = recordTokenUses();
+        });
         threads.completions().execute(CacheSweeper.SHARED::tick);
         publishReadiness.run();
         var unused = node.engine

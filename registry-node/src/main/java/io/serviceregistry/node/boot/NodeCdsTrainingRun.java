@@ -37,8 +37,8 @@ final class NodeCdsTrainingRun {
     private static final Duration READY_POLL = Duration.ofMillis(20);
     private static final int PORTS = 12;
 
-    /** Java 25 also archives the profiles of hot methods. Earlier releases archive only classes, which two clients load. */
-    private static final int CLIENTS_PER_NODE = Runtime.version().feature() >= 25 ? 90 : 2;
+    /** Enough to make methods hot, because the archive also has their profiles. */
+    private static final int CLIENTS_PER_NODE = 90;
 
     private static final String CLUSTER = """
         cluster:

@@ -8,7 +8,7 @@ import io.serviceregistry.node.api.cluster.OverloadTracker;
 import io.serviceregistry.node.api.cluster.ReadinessPolicy;
 import io.serviceregistry.node.api.cluster.StaleReadPolicy;
 import io.serviceregistry.node.api.federation.FederationOperations;
-import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.ApiCommandSubmitter;
 import io.serviceregistry.node.api.operation.AuthorizedCatalogReader;
@@ -21,12 +21,18 @@ import io.serviceregistry.node.api.operation.GrantOperations;
 import io.serviceregistry.node.api.operation.KeyValueOperations;
 import io.serviceregistry.node.api.operation.LocalCatalogSource;
 import io.serviceregistry.node.api.operation.LockOperations;
+import io.serviceregistry.node.api.operation.MembershipOperations;
+import io.serviceregistry.node.api.operation.NamespaceDeleter;
 import io.serviceregistry.node.api.operation.NamespaceLister;
+import io.serviceregistry.node.api.operation.OverrideOperations;
+import io.serviceregistry.node.api.operation.QuotaOperations;
 import io.serviceregistry.node.api.operation.RecentChangesReader;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.operation.RemoteLinkChecker;
+import io.serviceregistry.node.api.operation.RemoteLister;
 import io.serviceregistry.node.api.operation.RemoteOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
+import io.serviceregistry.node.api.operation.StatusOperations;
 import io.serviceregistry.node.api.operation.StatusOverrideLister;
 import io.serviceregistry.node.api.operation.TrafficExplainer;
 import io.serviceregistry.node.api.operation.TrafficOperations;
@@ -159,7 +165,7 @@ final class NodeComponents {
     }
 
     boolean isReady() {
-        return self.status().ready();
+        return self.health().ready();
     }
 
     /** Creates the API operations. Called while Raft starts, so that loading their classes does not delay the election. */
@@ -177,6 +183,8 @@ final class NodeComponents {
                 roster.id(),
                 new LocalCatalogSource(reads, admission, engine.state().feed(), hub));
         WatchOperations watches = new WatchOperations(roster.id(), reads, admission, hub);
+        AuthorizedCatalogReader authorized = new AuthorizedCatalogReader(reads, admission);
+        ResponseHeaderMapper headers = new ResponseHeaderMapper(roster, consensus, admission::foundingId);
         return new ApiOperations(
                 new RegistrationOperations(
                         submissions,
@@ -186,43 +194,44 @@ final class NodeComponents {
                 discovery,
                 watches,
                 new ConsumerLister(roster, consensus.nodeId(), admission, role.consumers(), threads.rpc()),
-                new AdminOperations(
+                new StatusOperations(
                         roster,
                         consensus,
                         self::status,
                         new CoalescedPeerStatus(role::statusOf, threads.timer(), threads.rpc()),
                         eventLog,
-                        role.control(),
-                        role::finalizeUpgrade,
-                        submissions,
                         admission,
-                        threads.rpc(),
-                        threads.timer()),
-                new StatusOverrideLister(roster.id(), reads, admission, threads.scans()),
-                new TrafficOperations(reads, admission, submissions, threads.scans()),
+                        headers,
+                        threads.rpc()),
+                new MembershipOperations(
+                        roster, role.control(), role::finalizeUpgrade, admission, headers, threads.timer()),
+                new OverrideOperations(authorized, submissions, headers, threads.scans()),
+                new StatusOverrideLister(roster.id(), authorized, headers),
+                new TrafficOperations(authorized, submissions, headers, threads.scans()),
                 new BackupOperations(NodeVersion.CURRENT, reads, admission, clock),
-                new NamespaceLister(roster.id(), reads, admission),
-                new RecentChangesReader(
-                        roster.id(), reads, admission, engine.state().watches().history()),
-                new GrantOperations(roster.id(), auth, config.ui().oidc(), reads, submissions, admission),
-                new ServiceHistoryReader(roster.id(), reads, admission, threads.scans(), clock),
-                new TrafficExplainer(reads, admission, threads.scans()),
+                new NamespaceLister(roster.id(), authorized, headers),
+                new NamespaceDeleter(authorized, submissions, headers, threads.scans()),
+                new QuotaOperations(roster.id(), authorized, submissions, headers),
+                new RecentChangesReader(roster.id(), authorized, headers, hub.history()),
+                new GrantOperations(roster.id(), auth, config.ui().oidc(), authorized, submissions, headers),
+                new ServiceHistoryReader(roster.id(), authorized, headers, threads.scans(), clock),
+                new TrafficExplainer(authorized, headers, threads.scans()),
                 new LockOperations(roster.id(), submissions, blockingReads),
                 new KeyValueOperations(roster.id(), config.kv().enabled(), submissions, blockingReads),
                 new RemoteOperations(
                         roster,
                         config.consul().datacenter(),
-                        mirrors::status,
                         new RemoteLinkChecker(mirrors::check, federation::checkMove, threads.timer()),
-                        reads,
+                        admission,
                         submissions,
-                        admission),
+                        headers),
+                new RemoteLister(mirrors::status, authorized, headers),
                 new FederationOperations(
                         roster.id(),
                         config.cluster().configuredId(),
                         discovery,
                         watches,
-                        new AuthorizedCatalogReader(reads, admission),
+                        authorized,
                         hub,
                         mirrors,
                         clock));

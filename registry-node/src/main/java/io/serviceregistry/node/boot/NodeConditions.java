@@ -33,6 +33,11 @@ record NodeConditions(
     }
 
     @Override
+    public int featureLevel() {
+        return engine.state().views().current().featureLevel();
+    }
+
+    @Override
     public Optional<DigestMismatch> divergence() {
         return engine.state().verifier().divergence();
     }

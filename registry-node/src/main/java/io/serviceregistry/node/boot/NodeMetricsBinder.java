@@ -1,7 +1,5 @@
 package io.serviceregistry.node.boot;
 
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
-import io.serviceregistry.node.api.incident.LostInstance;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
@@ -30,6 +28,8 @@ import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.watch.WatchCounters;
 import io.serviceregistry.node.watch.WatchHub;
 import io.serviceregistry.node.watch.WatchMessage.Resync.Reason;
+import io.serviceregistry.proto.v1.NodeRole;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -48,14 +48,11 @@ final class NodeMetricsBinder {
     void bind(NodeComponents node) {
         ViewPublisher views = node.engine.state().views();
         bindStatus(node.self::status);
+        metrics.gauge(MetricDefinition.READY, () -> flag(node.self.health().acceptsTraffic()));
         node.role.bindMetrics(metrics);
         bindTls(node.tls, node.clock);
         bindPorts(node.quotas);
         bindEngine(node.engine);
-        metrics.gauge(
-                MetricDefinition.INSTANCES_LOST,
-                () -> LostInstance.listIn(views.current(), node.clock.wallMillis())
-                        .size());
         bindLocksAndKeys(() -> views.current().image(), node.engine.state().topicWaiters());
         bindReads(node.reads, node.engine.barrier());
         bindAccess(node.auth, node.admission, views);
@@ -71,32 +68,32 @@ final class NodeMetricsBinder {
     }
 
     /** Binds the metrics that come from the node's status. The status is read once per scrape, so that their values are consistent. */
-    private void bindStatus(Supplier<NodeStatusReport> source) {
+    private void bindStatus(Supplier<StatusResponse> source) {
         StatusSnapshot status = new StatusSnapshot(source);
         metrics.beforeEachScrape(status::refresh);
         metrics.gauge(MetricDefinition.VERSION, () -> 1, "version", NodeVersion.CURRENT);
-        status.gauge(MetricDefinition.READY, now -> flag(now.acceptsTraffic()));
         for (Role role : Role.values()) {
-            status.gauge(MetricDefinition.RAFT_ROLE, now -> flag(now.role() == role), "role", tag(role));
+            NodeRole reported = NodeRole.valueOf("NODE_ROLE_" + role);
+            status.gauge(
+                    MetricDefinition.RAFT_ROLE, now -> flag(now.getHeader().getRole() == reported), "role", tag(role));
         }
-        status.gauge(MetricDefinition.RAFT_TERM, NodeStatusReport::term);
+        status.gauge(MetricDefinition.RAFT_TERM, StatusResponse::getTerm);
         status.gauge(
-                MetricDefinition.RAFT_LEADER_KNOWN, now -> flag(!now.leaderId().isEmpty()));
-        status.gauge(MetricDefinition.REVISION, now -> now.state().revision());
-        status.gauge(MetricDefinition.REGISTRY_TIME, now -> now.state().timeMillis() / MILLIS);
-        status.gauge(MetricDefinition.INSTANCES, NodeStatusReport::instances);
-        status.gauge(MetricDefinition.LEASES, NodeStatusReport::leases);
-        status.gauge(MetricDefinition.SERVICES, NodeStatusReport::services);
-        status.gauge(MetricDefinition.AGREED_INDEX, now -> now.agreement().agreedIndex());
-        status.gauge(MetricDefinition.COMPARED_INDEX, now -> now.agreement().comparedIndex());
-        status.gauge(
-                MetricDefinition.DIVERGED,
-                now -> flag(now.agreement().divergence().isPresent()));
-        status.gauge(MetricDefinition.STORAGE_REPAIRING, now -> flag(now.repairing()));
-        status.gauge(MetricDefinition.DISK_SLOW, now -> now.diskSlowMillis() / MILLIS);
-        status.gauge(MetricDefinition.FEATURE_LEVEL, NodeStatusReport::featureLevel);
-        status.gauge(MetricDefinition.FEATURE_LEVEL_SUPPORTED, NodeStatusReport::supportedFeatureLevel);
-        status.gauge(MetricDefinition.SNAPSHOT_INDEX, NodeStatusReport::snapshotIndex);
+                MetricDefinition.RAFT_LEADER_KNOWN,
+                now -> flag(!now.getHeader().getLeaderId().isEmpty()));
+        status.gauge(MetricDefinition.REVISION, now -> now.getHeader().getRevision());
+        status.gauge(MetricDefinition.REGISTRY_TIME, now -> now.getHeader().getRegistryTimeMillis() / MILLIS);
+        status.gauge(MetricDefinition.INSTANCES, StatusResponse::getInstances);
+        status.gauge(MetricDefinition.LEASES, StatusResponse::getLeases);
+        status.gauge(MetricDefinition.SERVICES, StatusResponse::getServices);
+        status.gauge(MetricDefinition.AGREED_INDEX, StatusResponse::getAgreedIndex);
+        status.gauge(MetricDefinition.COMPARED_INDEX, StatusResponse::getComparedIndex);
+        status.gauge(MetricDefinition.DIVERGED, now -> flag(now.hasDivergence()));
+        status.gauge(MetricDefinition.STORAGE_REPAIRING, now -> flag(now.getRepairing()));
+        status.gauge(MetricDefinition.DISK_SLOW, now -> now.getDiskSlowMillis() / MILLIS);
+        status.gauge(MetricDefinition.FEATURE_LEVEL, StatusResponse::getFeatureLevel);
+        status.gauge(MetricDefinition.FEATURE_LEVEL_SUPPORTED, StatusResponse::getSupportedFeatureLevel);
+        status.gauge(MetricDefinition.SNAPSHOT_INDEX, StatusResponse::getSnapshotIndex);
     }
 
     private void bindTls(NodeTls tls, Clock clock) {
@@ -241,10 +238,10 @@ final class NodeMetricsBinder {
 
     /** The node status as read at the start of the current scrape. */
     private final class StatusSnapshot {
-        private final Supplier<NodeStatusReport> source;
-        private volatile NodeStatusReport latest;
+        private final Supplier<StatusResponse> source;
+        private volatile StatusResponse latest;
 
-        StatusSnapshot(Supplier<NodeStatusReport> source) {
+        StatusSnapshot(Supplier<StatusResponse> source) {
             this.source = source;
             this.latest = source.get();
         }
@@ -253,7 +250,7 @@ final class NodeMetricsBinder {
             latest = source.get();
         }
 
-        void gauge(MetricDefinition metric, ToDoubleFunction<NodeStatusReport> value, String... tags) {
+        void gauge(MetricDefinition metric, ToDoubleFunction<StatusResponse> value, String... tags) {
             metrics.gauge(metric, () -> value.applyAsDouble(latest), tags);
         }
     }

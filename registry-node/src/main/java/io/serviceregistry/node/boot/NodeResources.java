@@ -6,6 +6,7 @@ import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.consistency.DigestMismatch;
 import io.serviceregistry.node.consistency.Quarantine;
+import io.serviceregistry.node.consistency.UpgradeBackup;
 import io.serviceregistry.node.datadir.DataDirectory;
 import io.serviceregistry.node.engine.AppliedState;
 import io.serviceregistry.node.engine.EngineSettings;
@@ -15,6 +16,7 @@ import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.peer.PeerGrpcClient;
 import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.replication.Replicator;
 import io.serviceregistry.node.replication.write.LeaderTask;
 import io.serviceregistry.node.time.Clock;
@@ -55,7 +57,8 @@ final class NodeResources {
         this.hooks = hooks;
         this.threads = NodeThreads.create(config.node().id(), faults);
         this.quotas = hooks.quotas(config, clock);
-        this.settings = ComponentSettingsMapper.engine(config, hooks.supportedLevel());
+        this.settings = ComponentSettingsMapper.engine(
+                config, FeatureLevelSupport.holdingFor(hooks.rollbackPeriod(), hooks.supportedLevel(), clock));
         this.supportedDataBytes = ComponentSettingsMapper.supportedDataBytes(
                 config, Runtime.getRuntime().maxMemory());
         this.state = new AppliedState(settings, threads.forEngine(), this::onConsistencyResult);
@@ -73,9 +76,19 @@ final class NodeResources {
             ConsensusView consensus,
             PeerGrpcClient peers,
             IntUnaryOperator replicaLevelLimit,
+            UpgradeBackup upgradeBackup,
             LeaderTask... tasks) {
         return new RegistryEngine(
-                settings, state, log, consensus, peers, clock, threads.forEngine(), replicaLevelLimit, tasks);
+                settings,
+                state,
+                log,
+                consensus,
+                peers,
+                clock,
+                threads.forEngine(),
+                replicaLevelLimit,
+                upgradeBackup,
+                tasks);
     }
 
     private void onConsistencyResult(Optional<DigestMismatch> divergence) {

@@ -71,6 +71,10 @@ record NodeShutdown(
         servers.forEach(
                 ProtocolServer::prepareToStop); // first, so that health watchers are notified before requests fail
         node.admission.stop();
+        // A batch may be in flight that lacks the latest uses.
+        CompletableFuture<Void> usesRecorded = tasks.recordTokenUses()
+                .thenCompose(earlier -> tasks.recordTokenUses())
+                .completeOnTimeout(null, ANNOUNCE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         List<CompletableFuture<Void>> announcements = node.peerIds().stream()
                 .map(peer -> node.peers.announceStop(peer, ANNOUNCE_TIMEOUT))
                 .toList();
@@ -78,6 +82,7 @@ record NodeShutdown(
             server.drain(timeout);
         }
         prepared.join();
+        usesRecorded.join();
         announcements.forEach(CompletableFuture::join);
     }
 

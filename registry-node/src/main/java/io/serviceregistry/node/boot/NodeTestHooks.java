@@ -10,11 +10,13 @@ import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.raft.RaftDependencies;
 import io.serviceregistry.node.raft.RaftSettings;
 import io.serviceregistry.node.raft.RatisNode;
+import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.replication.Replicator;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.read.ReadBarrier;
 import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
+import java.time.Duration;
 
 /**
  * Lets tests observe or replace components of a node, for example to verify that a deliberately broken one is detected. Production always
@@ -31,6 +33,16 @@ interface NodeTestHooks {
     /** Returns the highest feature level that the node supports. */
     default int supportedLevel() {
         return FeatureLevel.NEWEST;
+    }
+
+    /** Returns how long the node runs before it lets the feature level rise. */
+    default Duration rollbackPeriod() {
+        return FeatureLevelSupport.ROLLBACK_PERIOD;
+    }
+
+    /** Returns whether the node counts the generations of its data directory, and names the directory in the Raft id of a new member. */
+    default boolean identifiesDirectories() {
+        return true;
     }
 
     /** Returns the hash that identifies the bootstrap of the node's cluster. */

@@ -39,7 +39,8 @@ record OfflineCommands(NodeConfig config, NodeArguments arguments) {
 
     /** Validates the settings, and the files and addresses that a start would use. Writes and locks nothing, so the node may be running. */
     void check() throws StartException {
-        LoggingConfigurator.apply(new LoggingConfig(config.log().format(), LoggingConfig.Level.WARN));
+        LoggingConfigurator.apply(new LoggingConfig(
+                config.log().format(), LoggingConfig.Level.WARN, config.log().slowRequest()));
         NodeTls tls = NodeStartup.checkAndLoadTls(config);
         if (config.node().replica().isPresent()) {
             ReplicaDataDirectory.check(config);

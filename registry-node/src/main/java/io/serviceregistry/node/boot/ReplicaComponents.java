@@ -1,7 +1,6 @@
 package io.serviceregistry.node.boot;
 
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
-import io.serviceregistry.node.api.cluster.ReplicaReport;
+import io.serviceregistry.node.api.cluster.NodeHealth;
 import io.serviceregistry.node.api.operation.ConsumerLister;
 import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
@@ -9,6 +8,7 @@ import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.cluster.NodeAddresses;
 import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.consistency.UpgradeBackup;
 import io.serviceregistry.node.engine.RegistryEngine;
 import io.serviceregistry.node.fault.FaultKind;
 import io.serviceregistry.node.health.ProbeAddressFilter;
@@ -30,6 +30,8 @@ import io.serviceregistry.node.replica.VoterTracker;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.LogApplier;
 import io.serviceregistry.node.replication.read.ReadBarrier;
+import io.serviceregistry.proto.v1.ReplicaStatus;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -91,7 +93,8 @@ final class ReplicaComponents implements RoleComponents {
                 },
                 range -> CompletableFuture.supplyAsync(
                         () -> resources.auth.consumers().report(id, range), resources.threads.rpc()));
-        this.engine = resources.newEngine(new AbsentLog(), consensus, peers, IntUnaryOperator.identity());
+        this.engine =
+                resources.newEngine(new AbsentLog(), consensus, peers, IntUnaryOperator.identity(), UpgradeBackup.NONE);
         engine.barrier().limitRate(MIN_READ_INTERVAL);
         this.applyThread = NodeThreads.named(config.node().id() + "-apply").newThread(follower);
     }
@@ -142,7 +145,7 @@ final class ReplicaComponents implements RoleComponents {
     }
 
     @Override
-    public CompletableFuture<NodeStatusReport> statusOf(String nodeId, Duration timeout) {
+    public CompletableFuture<StatusResponse> statusOf(String nodeId, Duration timeout) {
         return peers.statusOf(nodeId, timeout);
     }
 
@@ -186,22 +189,22 @@ final class ReplicaComponents implements RoleComponents {
             return;
         }
         cluster.members().forEach(voter -> exits.watch(voter.id()));
-        NodeStatusReport own = node.self.status();
+        NodeHealth own = node.self.health();
         NodeAddresses addresses = node.config.self().addresses();
-        reporter.tick(
-                new ReplicaReport(
-                        own.nodeId(),
-                        addresses.text(PortType.GRPC),
-                        addresses.text(PortType.HTTP),
-                        own.version(),
-                        own.acceptsTraffic() ? "" : own.notReadyReason(),
-                        follower.sourceId(),
-                        own.state().logIndex(),
-                        0, // Each voter calculates the lag.
-                        engine.barrier().ageMillis(),
-                        node.quotas.clients().served(),
-                        engine.state().watches().open()),
-                hostAddresses);
+        // Each voter calculates the lag.
+        ReplicaStatus.Builder status = ReplicaStatus.newBuilder()
+                .setNodeId(own.nodeId())
+                .setGrpcAddress(addresses.text(PortType.GRPC))
+                .setHttpAddress(addresses.text(PortType.HTTP))
+                .setVersion(NodeVersion.CURRENT)
+                .setReady(own.acceptsTraffic())
+                .setNotReadyReason(own.acceptsTraffic() ? "" : own.notReadyReason())
+                .setSourceId(follower.sourceId())
+                .setLogIndex(engine.state().views().current().image().logIndex())
+                .setConnections(node.quotas.clients().served())
+                .setWatches(engine.state().watches().open());
+        engine.barrier().ageMillis().ifPresent(status::setAgeMillis);
+        reporter.tick(status.build(), hostAddresses);
     }
 
     /** Exits after a divergence, because a restart repairs it. If the voters have no majority for any state, the replica waits with them. */
@@ -215,7 +218,7 @@ final class ReplicaComponents implements RoleComponents {
                         FaultKind.REPLICA_REJECTED,
                         "this replica's state differs from that of the voters at log index " + mismatch.logIndex(),
                         null));
-        NodeStatusReport own = node.self.status();
+        NodeHealth own = node.self.health();
         // LeaderLossLogger reports a replica that has no leader.
         unreadyChecks = own.acceptsTraffic() || own.leaderId().isEmpty() ? 0 : unreadyChecks + 1;
         if (unreadyChecks == CHECKS_PER_WARNING) {

@@ -1,9 +1,9 @@
 package io.serviceregistry.node.boot;
 
-import io.serviceregistry.node.api.cluster.ReplicaReport;
 import io.serviceregistry.node.metrics.MetricDefinition;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.replica.source.ReplicaDirectory;
+import io.serviceregistry.proto.v1.ReplicaStatus;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -15,19 +15,19 @@ final class ReplicaMetrics {
     /** Not {@code replica}, by which Thanos and others tell Prometheus servers apart. */
     private static final String LABEL = "replica_id";
 
-    private static final Map<MetricDefinition, ToDoubleFunction<ReplicaReport>> GAUGES = Map.of(
+    private static final Map<MetricDefinition, ToDoubleFunction<ReplicaStatus>> GAUGES = Map.of(
             MetricDefinition.REPLICA_READY,
-            replica -> replica.ready() ? 1 : 0,
+            replica -> replica.getReady() ? 1 : 0,
             MetricDefinition.REPLICA_LAG,
-            ReplicaReport::lagEntries,
+            ReplicaStatus::getLagEntries,
             MetricDefinition.REPLICA_AGE,
-            replica -> replica.ageMillis().isPresent() ? replica.ageMillis().getAsLong() / 1e3 : Double.NaN,
+            replica -> replica.hasAgeMillis() ? replica.getAgeMillis() / 1e3 : Double.NaN,
             MetricDefinition.REPLICA_CONNECTIONS,
-            ReplicaReport::connections);
+            ReplicaStatus::getConnections);
 
     private final NodeMetrics metrics;
     private final ReplicaDirectory directory;
-    private final Map<String, ReplicaReport> latest = new ConcurrentHashMap<>();
+    private final Map<String, ReplicaStatus> latest = new ConcurrentHashMap<>();
 
     ReplicaMetrics(NodeMetrics metrics, ReplicaDirectory directory) {
         this.metrics = metrics;
@@ -45,8 +45,8 @@ final class ReplicaMetrics {
 
     private synchronized void refresh() {
         Set<String> gone = new HashSet<>(latest.keySet());
-        for (ReplicaReport replica : directory.status().reports()) {
-            String id = replica.nodeId();
+        for (ReplicaStatus replica : directory.status().reports()) {
+            String id = replica.getNodeId();
             gone.remove(id);
             if (latest.put(id, replica) == null) {
                 GAUGES.forEach((metric, value) ->

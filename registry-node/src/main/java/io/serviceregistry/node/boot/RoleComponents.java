@@ -1,7 +1,6 @@
 package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.api.cluster.ClusterMembershipControl;
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.operation.ConsumerLister;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.engine.RegistryEngine;
@@ -10,6 +9,7 @@ import io.serviceregistry.node.net.listener.ProtocolServer;
 import io.serviceregistry.node.peer.PeerGrpcClient;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.read.ReadBarrier;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +42,7 @@ interface RoleComponents {
     CompletableFuture<Void> finalizeUpgrade();
 
     /** Requests the status of a voter. */
-    CompletableFuture<NodeStatusReport> statusOf(String nodeId, Duration timeout);
+    CompletableFuture<StatusResponse> statusOf(String nodeId, Duration timeout);
 
     /** Creates the servers for other nodes, without starting them. */
     List<ProtocolServer> newServers(NodeComponents node);

@@ -1,8 +1,9 @@
 package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.api.cluster.ClusterMembershipControl;
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.cluster.NodeStatusProvider;
 import io.serviceregistry.node.api.operation.ConsumerLister;
+import io.serviceregistry.node.backup.BackupScheduler;
 import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
@@ -57,6 +58,7 @@ import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.read.ReadBarrier;
 import io.serviceregistry.node.storage.disk.DiskMonitor;
 import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -97,6 +99,7 @@ final class VoterComponents implements RoleComponents {
     private final RegistryEngine engine;
     private final MembershipChanger control;
     private final VoterConditions conditions;
+    private final CompletableFuture<BackupScheduler> backups = new CompletableFuture<>();
 
     VoterComponents(
             NodeResources resources, LocalMembership membership, IdentityMonitor identities, SnapshotPreload preload)
@@ -162,6 +165,7 @@ final class VoterComponents implements RoleComponents {
                 raft.consensus(),
                 peers,
                 replicaLevels::automaticLimit,
+                this::backUpBefore,
                 homes,
                 dataLimit,
                 new ReplicaWaitRecorder(replicas, clock));
@@ -177,14 +181,23 @@ final class VoterComponents implements RoleComponents {
                 clock,
                 threads.checks());
         state.feed().subscribe(checks, threads.checks());
-        this.control =
-                new MembershipChanger(roster, raft.consensus(), raft, peers, membership, dialler, addressBook, views);
+        this.control = new MembershipChanger(
+                roster,
+                raft.consensus(),
+                raft,
+                peers,
+                membership,
+                dialler,
+                addressBook,
+                views,
+                () -> resources.hooks.identifiesDirectories() ? raft.consensus().commitIndex() : 0);
         this.conditions = new VoterConditions(raft, diskMonitor, homes, replicas);
         this.finalizer = new UpgradeFinalizer(
                 resources.hooks.supportedLevel(),
                 raft.consensus(),
                 peers,
                 replicaLevels::findObstacle,
+                this::backUpBefore,
                 engine.writes(),
                 views);
     }
@@ -291,8 +304,8 @@ final class VoterComponents implements RoleComponents {
     public void onListening(NodeMetrics metrics) {
         replicaLevels.onListening();
         if (resources.config.backup().dir().isPresent()) {
-            new BackupSchedulerWiring(resources.config, roster, engine)
-                    .start(membership, metrics, resources.threads.scheduledBackups());
+            backups.complete(new BackupSchedulerWiring(resources.config, roster, engine)
+                    .start(membership, metrics, resources.threads.scheduledBackups()));
         }
     }
 
@@ -334,12 +347,19 @@ final class VoterComponents implements RoleComponents {
 
     /** Returns the status of another member. A rejected node responds to no status request, so its status is only the rejection. */
     @Override
-    public CompletableFuture<NodeStatusReport> statusOf(String nodeId, Duration timeout) {
+    public CompletableFuture<StatusResponse> statusOf(String nodeId, Duration timeout) {
         return identities
                 .findRejectionOf(nodeId)
                 .map(reason -> CompletableFuture.completedFuture(
-                        NodeStatusReport.notJoined(nodeId, "", reason, 0, resources.tls.status())))
+                        NodeStatusProvider.ofRejectedMember(nodeId, reason, resources.tls.status())))
                 .orElseGet(() -> peers.statusOf(nodeId, timeout));
+    }
+
+    private CompletableFuture<Void> backUpBefore(int level) {
+        return resources.config.backup().dir().isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : backups.thenAcceptAsync(
+                        schedule -> schedule.backUpBefore(level), resources.threads.scheduledBackups());
     }
 
     private Collection<String> votersIfLeading() {

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.boot;
 
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.cluster.Availability;
+import io.serviceregistry.node.api.cluster.NodeHealth;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.operation.BootstrapOperation;
 import io.serviceregistry.node.config.NodeConfig;
@@ -8,9 +9,9 @@ import io.serviceregistry.node.identity.IdentityCheck;
 import io.serviceregistry.node.membership.LocalMembership;
 import io.serviceregistry.node.membership.MembershipClient.Capabilities;
 import io.serviceregistry.node.membership.NodeMembershipPhase;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.net.listener.ProtocolServer;
@@ -23,6 +24,7 @@ import io.serviceregistry.node.protocol.grpc.NotReadyGrpcServer;
 import io.serviceregistry.node.protocol.http.CrossOriginPolicy;
 import io.serviceregistry.node.protocol.http.NodeHealthRoutes;
 import io.serviceregistry.node.protocol.http.NotReadyRoutes;
+import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.time.SystemClock;
 import java.io.IOException;
@@ -31,7 +33,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +62,6 @@ final class WaitingNode {
     private final LocalMembership membership;
     private final Capabilities supported;
     private final Clock clock = new SystemClock();
-    private final long createdAtNanos = clock.monotonicNanos();
     private volatile String reason = "";
     private @Nullable ProtocolServer peerServer;
 
@@ -148,7 +148,7 @@ final class WaitingNode {
     /** Returns a server for every client port, with HTTP last, so that all ports respond once a health probe succeeds. */
     private List<ProtocolServer> clientServers(PortQuotas quotas, Optional<BootstrapOperation> bootstrap) {
         HttpServersBuilder http = new HttpServersBuilder(config, tls, quotas);
-        http.add(() -> List.of(new NodeHealthRoutes(this::status, Optional::empty)));
+        http.add(() -> List.of(new NodeHealthRoutes(this::health, Optional::empty)));
         for (var protocol : OptionalProtocol.enabledIn(config, OptionalProtocol.OnHttp.class)) {
             http.add(protocol.api(), server -> {});
         }
@@ -177,12 +177,7 @@ final class WaitingNode {
         return new NotServingException(NotServingException.Reason.NOT_READY, reason);
     }
 
-    private NodeStatusReport status() {
-        return NodeStatusReport.notJoined(
-                config.node().id(),
-                NodeVersion.CURRENT,
-                reason,
-                TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - createdAtNanos),
-                tls.status());
+    private NodeHealth health() {
+        return new NodeHealth(config.node().id(), ConsensusView.Role.NOT_SERVING, "", Availability.NOT_READY, reason);
     }
 }

@@ -6,9 +6,12 @@ import static io.serviceregistry.node.codec.DecodedFieldValidator.text;
 
 import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.access.Grant;
+import io.serviceregistry.node.core.access.RecordTokenUses;
 import io.serviceregistry.node.core.access.RevokeGrant;
+import io.serviceregistry.node.core.access.RotateToken;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
+import io.serviceregistry.node.core.access.TokenSecret;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.CallerIdentity;
@@ -18,6 +21,7 @@ import io.serviceregistry.proto.log.v1.Identity;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
 import io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase;
 import io.serviceregistry.proto.log.v1.Rule;
+import java.util.ArrayList;
 import java.util.List;
 import org.pcollections.TreePMap;
 
@@ -33,6 +37,23 @@ final class AccessCodec {
                 (command, out) -> out.getRevokeGrantBuilder().setWho(text(command.principal(), "who")));
         formats.decoder(
                 CommandCase.REVOKE_GRANT, LoggedCommand::getRevokeGrant, proto -> new RevokeGrant(proto.getWho()));
+        formats.encoder(RotateToken.class, AccessCodec::encodeRotateToken);
+        formats.decoder(
+                CommandCase.ROTATE_TOKEN,
+                LoggedCommand::getRotateToken,
+                proto -> new RotateToken(
+                        proto.getWho(),
+                        proto.getTokenHash(),
+                        proto.getOverlapMillis(),
+                        proto.hasExpiresAfterMillis() ? proto.getExpiresAfterMillis() : null));
+        formats.encoder(RecordTokenUses.class, AccessCodec::encodeUses);
+        formats.decoder(
+                CommandCase.RECORD_TOKEN_USES,
+                LoggedCommand::getRecordTokenUses,
+                proto -> new RecordTokenUses(proto.getUsesList().stream()
+                        .map(AccessCodec::identity)
+                        .map(use -> new RecordTokenUses.Use(use.token(), use.tokenHash()))
+                        .toList()));
         formats.encoder(
                 SetClosed.class, (command, out) -> out.getSetClosedBuilder().setClosed(command.enforced()));
         formats.decoder(CommandCase.SET_CLOSED, LoggedCommand::getSetClosed, proto -> new SetClosed(proto.getClosed()));
@@ -49,6 +70,23 @@ final class AccessCodec {
         if (command.expiresAfterMillis() != null) {
             proto.setExpiresAfterMillis(command.expiresAfterMillis());
         }
+    }
+
+    private static void encodeRotateToken(RotateToken command, LoggedCommand.Builder out) {
+        var proto = out.getRotateTokenBuilder()
+                .setWho(text(command.principal(), "who"))
+                .setTokenHash(text(command.tokenHash(), "tokenHash"))
+                .setOverlapMillis(command.overlapMillis());
+        if (command.expiresAfterMillis() != null) {
+            proto.setExpiresAfterMillis(command.expiresAfterMillis());
+        }
+    }
+
+    private static void encodeUses(RecordTokenUses command, LoggedCommand.Builder out) {
+        var proto = out.getRecordTokenUsesBuilder();
+        command.uses()
+                .forEach(use ->
+                        proto.addUses(toProto(new CallerIdentity(List.of(), use.principal(), use.tokenHash(), ""))));
     }
 
     static Identity toProto(CallerIdentity caller) {
@@ -69,13 +107,23 @@ final class AccessCodec {
     }
 
     static GrantRecord toProto(Grant grant) {
-        return GrantRecord.newBuilder()
+        var proto = GrantRecord.newBuilder()
                 .setWho(grant.principal())
                 .addAllRules(toProto(grant.rules()))
                 .setNote(grant.note())
-                .setExpiresAtMillis(grant.expiresAtMillis())
-                .setTokenHash(grant.tokenHash())
-                .build();
+                .setExpiresAtMillis(grant.expiresAtMillis());
+        grant.secrets().stream()
+                .findFirst()
+                .ifPresent(current -> proto.setTokenHash(current.hash())
+                        .setCreatedAtUnixMillis(current.createdAtUnixMillis())
+                        .setLastUsedAtUnixMillis(current.lastUsedAtUnixMillis()));
+        grant.previousSecrets()
+                .forEach(previous -> proto.addPreviousSecretsBuilder()
+                        .setTokenHash(previous.hash())
+                        .setCreatedAtUnixMillis(previous.createdAtUnixMillis())
+                        .setLastUsedAtUnixMillis(previous.lastUsedAtUnixMillis())
+                        .setExpiresAtMillis(previous.expiresAtMillis()));
+        return proto.build();
     }
 
     private static List<Rule> toProto(List<AccessRule> rules) {
@@ -111,12 +159,28 @@ final class AccessCodec {
 
     static Grant grant(GrantRecord proto) {
         rejectUnknown(proto);
+        List<TokenSecret> secrets = new ArrayList<>();
+        if (!proto.getTokenHash().isEmpty()) {
+            secrets.add(new TokenSecret(
+                    proto.getTokenHash(),
+                    proto.getCreatedAtUnixMillis(),
+                    proto.getLastUsedAtUnixMillis(),
+                    Grant.NEVER));
+        }
+        for (var previous : proto.getPreviousSecretsList()) {
+            rejectUnknown(previous);
+            secrets.add(new TokenSecret(
+                    previous.getTokenHash(),
+                    previous.getCreatedAtUnixMillis(),
+                    previous.getLastUsedAtUnixMillis(),
+                    previous.getExpiresAtMillis()));
+        }
         return new Grant(
                 proto.getWho(),
                 proto.getRulesList().stream().map(AccessCodec::rule).toList(),
                 proto.getNote(),
                 proto.getExpiresAtMillis(),
-                proto.getTokenHash());
+                secrets);
     }
 
     private static AccessRule rule(Rule proto) {

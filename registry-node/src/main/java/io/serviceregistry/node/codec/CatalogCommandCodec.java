@@ -39,10 +39,13 @@ final class CatalogCommandCodec {
                 DeregisterInstance.class,
                 (command, out) -> out.getDeregisterBuilder()
                         .setKey(SharedTypesCodec.toProto(command.key()))
-                        .setLeaseId(command.leaseId()));
+                        .setLeaseId(command.leaseId())
+                        .setReason(command.reason())
+                        .setCrashed(command.crashed()));
         formats.decoder(CommandCase.DEREGISTER, LoggedCommand::getDeregister, proto -> {
             require(proto.hasKey(), proto, "key");
-            return new DeregisterInstance(SharedTypesCodec.key(proto.getKey()), proto.getLeaseId());
+            return new DeregisterInstance(
+                    SharedTypesCodec.key(proto.getKey()), proto.getLeaseId(), proto.getReason(), proto.getCrashed());
         });
         formats.encoder(
                 RemoveCritical.class,
@@ -100,6 +103,7 @@ final class CatalogCommandCodec {
                 switch (command.condition()) {
                     case NONE -> register;
                     case IF_ABSENT -> register.setIfAbsent(true);
+                    case KEEP_LEASE -> register.setKeepLease(true);
                     case PREVIOUS_LEASE -> register.setPreviousLeaseId(command.previousLeaseId());
                 });
     }
@@ -110,6 +114,10 @@ final class CatalogCommandCodec {
             case IF_ABSENT -> {
                 require(proto.getIfAbsent(), proto, "if_absent: true");
                 yield Condition.IF_ABSENT;
+            }
+            case KEEP_LEASE -> {
+                require(proto.getKeepLease(), proto, "keep_lease: true");
+                yield Condition.KEEP_LEASE;
             }
             case PREVIOUS_LEASE_ID -> Condition.PREVIOUS_LEASE;
             case CONDITION_NOT_SET -> Condition.NONE;
@@ -193,6 +201,7 @@ final class CatalogCommandCodec {
                     .setOwner(owner)
                     .setExpiresAfterMillis(command.expiresAfterMillis())
                     .setIfAvailable(command.ifAvailable())
+                    .setVacantMillis(command.vacantMillis())
                     .addAllExceptServices(OverrideScopeCodec.toProto(command.exceptions()));
         } else {
             out.getSetOverrideBuilder()
@@ -226,7 +235,8 @@ final class CatalogCommandCodec {
                 proto.getOwner(),
                 proto.getExpiresAfterMillis(),
                 OverrideScopeCodec.services(proto.getExceptServicesList()),
-                proto.getIfAvailable());
+                proto.getIfAvailable(),
+                proto.getVacantMillis());
     }
 
     private static void encodeClearOverride(ClearOverride command, LoggedCommand.Builder out) {

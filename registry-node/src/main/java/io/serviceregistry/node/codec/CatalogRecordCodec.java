@@ -135,6 +135,7 @@ final class CatalogRecordCodec {
     static WideOverrideRecord toWideProto(StatusOverride override) {
         return WideOverrideRecord.newBuilder()
                 .setScope(OverrideScopeCodec.wide(override.scope()))
+                .setVacantMillis(override.vacantMillis())
                 .addAllExceptServices(OverrideScopeCodec.toProto(override.exceptions()))
                 .setStatus(SharedTypesCodec.toProto(override.status()))
                 .setReason(text(override.reason(), "reason"))
@@ -154,7 +155,8 @@ final class CatalogRecordCodec {
                 proto.getOwner(),
                 proto.getExpiresAtMillis(),
                 OverrideScopeCodec.services(proto.getExceptServicesList()),
-                proto.getSetBy());
+                proto.getSetBy(),
+                proto.getVacantMillis());
     }
 
     static LapseRecord toProto(RecentLeaseExpiry expiry) {
@@ -211,6 +213,7 @@ final class CatalogRecordCodec {
                 .setLost(historyRecord.trace().lost())
                 .setLeaseExpired(historyRecord.trace().leaseExpired())
                 .setDetectionMillis(historyRecord.trace().detectionMillis())
+                .setCrashed(historyRecord.trace().crashed())
                 .build();
     }
 
@@ -236,7 +239,8 @@ final class CatalogRecordCodec {
                         proto.getEndpoint(),
                         proto.getLost(),
                         proto.getLeaseExpired(),
-                        proto.getDetectionMillis()));
+                        proto.getDetectionMillis(),
+                        proto.getCrashed()));
     }
 
     private static ChangeReason reason(int number, Message proto) {

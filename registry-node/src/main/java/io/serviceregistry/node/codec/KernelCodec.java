@@ -18,6 +18,7 @@ import io.serviceregistry.proto.log.v1.LoggedCommand;
 import io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase;
 import io.serviceregistry.proto.log.v1.RequestRecord;
 import io.serviceregistry.proto.log.v1.SnapshotHeader;
+import org.pcollections.TreePMap;
 
 /** Converts the kernel's commands, the snapshot header and the deduplication records to and from protobuf. */
 final class KernelCodec {
@@ -90,7 +91,8 @@ final class KernelCodec {
 
     static DeduplicationSession client(ClientRecord proto) {
         rejectUnknown(proto);
-        return new DeduplicationSession(proto.getClientId(), proto.getLowestUnanswered(), proto.getCheckAtMillis());
+        return new DeduplicationSession(
+                proto.getClientId(), proto.getLowestUnanswered(), proto.getCheckAtMillis(), TreePMap.empty());
     }
 
     static RequestRecord toProto(CompletedRequest request) {

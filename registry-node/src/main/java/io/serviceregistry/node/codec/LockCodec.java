@@ -94,12 +94,19 @@ final class LockCodec {
                 .setSessionId(session.id())
                 .setSpec(toProto(session.spec()))
                 .setCreatedRevision(session.createdRevision())
+                .setOpener(text(session.opener(), "opener"))
+                .setRevoked(session.revoked())
                 .build();
     }
 
     static LockSession session(SessionRecord proto) {
         rejectUnknown(proto);
-        return new LockSession(proto.getSessionId(), spec(proto.getSpec()), proto.getCreatedRevision());
+        return new LockSession(
+                proto.getSessionId(),
+                spec(proto.getSpec()),
+                proto.getCreatedRevision(),
+                proto.getOpener(),
+                proto.getRevoked());
     }
 
     static LockClaimRecord toProto(LockClaim claim) {

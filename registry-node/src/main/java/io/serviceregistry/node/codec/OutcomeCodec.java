@@ -24,7 +24,7 @@ public final class OutcomeCodec {
         if (outcome instanceof CommandOutcome.Registered registered) {
             proto.setRegisteredLeaseId(registered.leaseId());
         } else if (outcome instanceof CommandOutcome.Updated updated) {
-            proto.setUpdatedRevision(updated.modifiedRevision());
+            proto.setUpdatedRevision(updated.modifiedRevision()).setUnchanged(updated.unchanged());
         } else if (outcome instanceof CommandOutcome.Done) {
             proto.setDone(true);
         } else if (outcome instanceof CommandOutcome.Rejected rejected) {
@@ -47,7 +47,7 @@ public final class OutcomeCodec {
         rejectUnknown(proto);
         return switch (proto.getOutcomeCase()) {
             case REGISTERED_LEASE_ID -> new CommandOutcome.Registered(proto.getRegisteredLeaseId());
-            case UPDATED_REVISION -> new CommandOutcome.Updated(proto.getUpdatedRevision());
+            case UPDATED_REVISION -> new CommandOutcome.Updated(proto.getUpdatedRevision(), proto.getUnchanged());
             case DONE -> {
                 require(proto.getDone(), proto, "done: true");
                 yield CommandOutcome.DONE;

@@ -6,11 +6,12 @@ import static io.serviceregistry.node.codec.DecodedFieldValidator.text;
 import io.serviceregistry.node.core.quota.Quota;
 import io.serviceregistry.node.core.quota.SetDataLimit;
 import io.serviceregistry.node.core.quota.SetQuota;
+import io.serviceregistry.node.core.state.DeleteNamespace;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
 import io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase;
 import io.serviceregistry.proto.log.v1.QuotaRecord;
 
-/** Converts the commands and the snapshot record of quotas to and from protobuf. */
+/** Converts the commands and the snapshot record of quotas, and the deletion of a namespace, to and from protobuf. */
 final class QuotaCodec {
     private QuotaCodec() {}
 
@@ -34,6 +35,15 @@ final class QuotaCodec {
                 CommandCase.SET_QUOTA,
                 LoggedCommand::getSetQuota,
                 proto -> new SetQuota(proto.getNamespace(), proto.getMaxInstances(), proto.getMaxSizeBytes()));
+        formats.encoder(
+                DeleteNamespace.class,
+                (command, out) -> out.getDeleteNamespaceBuilder()
+                        .setNamespace(text(command.namespace(), "namespace"))
+                        .setForce(command.force()));
+        formats.decoder(
+                CommandCase.DELETE_NAMESPACE,
+                LoggedCommand::getDeleteNamespace,
+                proto -> new DeleteNamespace(proto.getNamespace(), proto.getForce()));
     }
 
     static Quota quota(QuotaRecord proto) {

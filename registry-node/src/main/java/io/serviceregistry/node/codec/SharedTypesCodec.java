@@ -2,6 +2,7 @@ package io.serviceregistry.node.codec;
 
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.ExclusiveTags;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -58,6 +59,10 @@ final class SharedTypesCodec {
         for (String tag : spec.tags()) {
             proto.addTags(DecodedFieldValidator.text(tag, "tag"));
         }
+        if (!spec.exclusive().isEmpty()) {
+            spec.exclusive().claimed().forEach(tag -> proto.addExclusiveTags(DecodedFieldValidator.text(tag, "tag")));
+            spec.exclusive().withheld().forEach(tag -> proto.addWithheldTags(DecodedFieldValidator.text(tag, "tag")));
+        }
         if (spec.removeAfterMillis() != InstanceSpec.NEVER_REMOVE) {
             proto.setRemoveAfterMillis(spec.removeAfterMillis());
         }
@@ -80,11 +85,6 @@ final class SharedTypesCodec {
             DecodedFieldValidator.rejectUnknown(endpoint);
             endpoints.add(new Endpoint(endpoint.getName(), endpoint.getUri()));
         }
-        String previousTag = null;
-        for (String tag : proto.getTagsList()) {
-            DecodedFieldValidator.requireAscending(previousTag, tag, proto, "tags");
-            previousTag = tag;
-        }
         List<HealthCheck> checks = CheckCodec.checks(proto.getChecksList());
         for (int i = 1; i < checks.size(); i++) {
             if (checks.get(i - 1).name().compareTo(checks.get(i).name()) > 0) {
@@ -100,14 +100,25 @@ final class SharedTypesCodec {
                 key,
                 endpoints,
                 metadata(proto.getMetadataList()),
-                proto.getTagsList(),
+                ascending(proto.getTagsList(), proto, "tags"),
                 proto.getZone(),
                 proto.getWeight(),
                 status(proto.getStatus(), "InstanceSpec"),
                 checks,
                 proto.getTtlMillis(),
                 removeAfterMillis,
-                proto.hasOrigin() ? origin(proto.getOrigin()) : ProtocolSpecificData.NONE);
+                proto.hasOrigin() ? origin(proto.getOrigin()) : ProtocolSpecificData.NONE,
+                ExclusiveTags.of(
+                        ascending(proto.getExclusiveTagsList(), proto, "exclusive_tags"),
+                        ascending(proto.getWithheldTagsList(), proto, "withheld_tags")));
+    }
+
+    private static List<String> ascending(
+            List<String> tags, io.serviceregistry.proto.log.v1.InstanceSpec proto, String field) {
+        for (int i = 1; i < tags.size(); i++) {
+            DecodedFieldValidator.requireAscending(tags.get(i - 1), tags.get(i), proto, field);
+        }
+        return tags;
     }
 
     static List<MetadataEntry> toProto(SortedMap<String, String> metadata) {

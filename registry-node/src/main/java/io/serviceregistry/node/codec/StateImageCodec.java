@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.federation.AdoptedNamespace;
+import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lock.LockFence;
 import io.serviceregistry.node.core.lock.LockImage;
@@ -54,7 +55,9 @@ public final class StateImageCodec {
         writer.writeAll(image.expiries(), row -> next().setLapse(CatalogRecordCodec.toProto(row)));
         writer.writeAll(image.preserved(), row -> next().setHold(CatalogRecordCodec.toProto(row)));
         writer.writeAll(image.clients(), row -> next().setClient(KernelCodec.toProto(row)));
-        writer.writeAll(image.requests(), row -> next().setRequest(KernelCodec.toProto(row)));
+        for (DeduplicationSession client : image.clients().values()) {
+            writer.writeAll(client.outcomes(), row -> next().setRequest(KernelCodec.toProto(row)));
+        }
         writer.writeAll(image.replacedLeases(), row -> next().setReplacedLease(LeaseCodec.toProto(row)));
         if (!image.comparison().equals(DigestComparison.NONE)) {
             writer.write(next().setAgreement(ClusterCodec.toProto(image.comparison())));

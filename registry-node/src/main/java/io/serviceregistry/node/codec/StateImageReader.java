@@ -22,8 +22,6 @@ import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.federation.AdoptedNamespace;
 import io.serviceregistry.node.core.federation.FederationImage;
 import io.serviceregistry.node.core.federation.RemoteCluster;
-import io.serviceregistry.node.core.kernel.CompletedRequest;
-import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.kv.KeyLockDelay;
 import io.serviceregistry.node.core.kv.KeyRevision;
@@ -68,8 +66,7 @@ final class StateImageReader {
     private final PresortedMapBuilder<Long, RecentLeaseExpiry> expiries;
     private final PresortedMapBuilder<ServiceKey, SelfPreservationPeriod> preserved =
             new PresortedMapBuilder<>(SelfPreservationPeriod::service);
-    private final PresortedMapBuilder<String, DeduplicationSession> clients;
-    private final PresortedMapBuilder<CompletedRequest.Key, CompletedRequest> requests;
+    private final DeduplicationReader requests;
     private final PresortedMapBuilder<Long, ReplacedLease> replacedLeases;
     private final PresortedMapBuilder<String, Grant> grants;
     private final PresortedMapBuilder<Long, ChangeHistoryRecord> history;
@@ -85,7 +82,6 @@ final class StateImageReader {
     private final PresortedMapBuilder<String, AdoptedNamespace> adopted =
             new PresortedMapBuilder<>(AdoptedNamespace::namespace);
     private final PresortedMapBuilder<String, Quota> quotas = new PresortedMapBuilder<>(Quota::namespace);
-    private final Map<String, String> clientIds = new HashMap<>();
     private SnapshotHeader header = SnapshotHeader.getDefaultInstance();
     private @Nullable PendingService pending;
     private long records;
@@ -104,8 +100,7 @@ final class StateImageReader {
         this.overrides = new PresortedMapBuilder<>(StatusOverride::scope, replaced.overrides());
         this.weightOverrides = new PresortedMapBuilder<>(WeightOverride::scope, replaced.weightOverrides());
         this.expiries = new PresortedMapBuilder<>(RecentLeaseExpiry::leaseId, replaced.expiries());
-        this.clients = new PresortedMapBuilder<>(DeduplicationSession::id, replaced.clients());
-        this.requests = new PresortedMapBuilder<>(CompletedRequest::key, replaced.requests());
+        this.requests = new DeduplicationReader(replaced.clients());
         this.replacedLeases = new PresortedMapBuilder<>(ReplacedLease::id, replaced.replacedLeases());
         this.grants =
                 new PresortedMapBuilder<>(Grant::principal, replaced.access().grants());
@@ -201,15 +196,8 @@ final class StateImageReader {
             case WIDE_OVERRIDE -> overrides.append(CatalogRecordCodec.override(proto.getWideOverride()), proto);
             case LAPSE -> expiries.append(CatalogRecordCodec.expiry(proto.getLapse()), proto);
             case HOLD -> preserved.append(CatalogRecordCodec.preserved(proto.getHold()), proto);
-            case CLIENT -> {
-                clients.append(KernelCodec.client(proto.getClient()), proto);
-                clientIds.put(clients.lastKey(), clients.lastKey());
-            }
-            case REQUEST -> {
-                String id = proto.getRequest().getClientId();
-                requests.append(
-                        KernelCodec.request(proto.getRequest(), clientIds.getOrDefault(id, id)), proto.getRequest());
-            }
+            case CLIENT -> requests.add(proto.getClient());
+            case REQUEST -> requests.add(proto.getRequest());
             case REPLACED_LEASE -> replacedLeases.append(LeaseCodec.replacedLease(proto.getReplacedLease()), proto);
             case AGREEMENT -> comparison = ClusterCodec.comparison(proto.getAgreement());
             case ACCESS -> access = proto.getAccess();
@@ -304,8 +292,7 @@ final class StateImageReader {
                 TreePMap.fromSortedMap(weightOverrides),
                 TreePMap.fromSortedMap(expiries),
                 TreePMap.fromSortedMap(preserved),
-                TreePMap.fromSortedMap(clients),
-                TreePMap.fromSortedMap(requests),
+                requests.clients(),
                 comparison,
                 AccessCodec.access(access, TreePMap.fromSortedMap(grants)),
                 TreePMap.fromSortedMap(history),

@@ -10,9 +10,6 @@ import java.util.regex.Pattern;
 
 /** Finds configuration values that are valid but probably unintended. The warnings quote no values, which may be secrets. */
 final class ConfigLinter {
-    /** Matches a variable reference of a shell, Compose, Kubernetes, Windows or a template engine. */
-    private static final Pattern VARIABLE = Pattern.compile("\\$[{(A-Za-z_]|%[A-Z_]{3,}%|\\{\\{");
-
     private static final Pattern IN_QUOTES = Pattern.compile("(?s)([\"']).*\\1");
 
     private ConfigLinter() {}
@@ -24,7 +21,8 @@ final class ConfigLinter {
                         warnings.add(place + ": the YAML tag !" + tag + " has no effect; the text after it is used"));
         for (String key : DeclaredSettings.DEFAULTS.keySet()) {
             List<String> texts = values.explicitValues(key);
-            if (texts.stream().anyMatch(text -> VARIABLE.matcher(text).find())) {
+            if (texts.stream()
+                    .anyMatch(text -> TypedConfigReader.VARIABLE.matcher(text).find())) {
                 warnings.add(
                         key + " seems to contain a variable, but nothing is expanded: write the value itself, or set "
                                 + ConfigKeys.envVariable(key));
@@ -32,7 +30,7 @@ final class ConfigLinter {
             if (texts.stream().anyMatch(text -> IN_QUOTES.matcher(text).matches())) {
                 warnings.add(key + " starts and ends with a quote, which is read as part of the value");
             }
-            if (key.endsWith(".enabled") && texts.isEmpty() && !values.flag(key)) {
+            if (key.endsWith(".enabled") && texts.isEmpty() && values.text(key).equals("false")) {
                 warnOfUnusedKeys(key, values, warnings);
             }
         }

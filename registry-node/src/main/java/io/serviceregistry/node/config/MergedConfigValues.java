@@ -3,7 +3,6 @@ package io.serviceregistry.node.config;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.serviceregistry.internal.spelling.EditDistance;
-import io.serviceregistry.node.config.YamlDocument.Conversion;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.ConfigKeys;
@@ -29,13 +28,9 @@ final class MergedConfigValues {
     private final Set<String> overridden = new HashSet<>();
     private @Nullable List<ClusterMember> members;
 
-    /**
-     * Reads the YAML text and the environment. Scalars at the paths in {@code convert} get their YAML 1.1 value instead of the literal
-     * text.
-     */
-    MergedConfigValues(String yaml, Map<String, String> environment, Set<String> convert) {
+    MergedConfigValues(String yaml, Map<String, String> environment) {
         this.environment = environment;
-        document = YamlDocument.parse(yaml, convert);
+        document = YamlDocument.parse(yaml);
         readFile(document.root());
         readEnvironment();
     }
@@ -51,12 +46,11 @@ final class MergedConfigValues {
         return members;
     }
 
-    Map<String, Conversion> conversions() {
-        return inEffect(document.conversions());
-    }
-
+    /** Returns the custom YAML tags by path, except those of values that the environment overrides. */
     Map<String, String> tags() {
-        return inEffect(document.tags());
+        Map<String, String> tags = new LinkedHashMap<>(document.tags());
+        tags.keySet().removeIf(path -> overridden.contains(keyOf(path)));
+        return tags;
     }
 
     /** Adds the name of the environment variable to the error if the invalid value comes from the environment. */
@@ -66,12 +60,6 @@ final class MergedConfigValues {
         return environment.getOrDefault(variable, "").isBlank()
                 ? e
                 : new ConfigException(path, e.getMessage() + ", from " + variable);
-    }
-
-    private <T> Map<String, T> inEffect(Map<String, T> byPath) {
-        Map<String, T> left = new LinkedHashMap<>(byPath);
-        left.keySet().removeIf(path -> overridden.contains(keyOf(path)));
-        return left;
     }
 
     private static String keyOf(String path) {
@@ -151,7 +139,7 @@ final class MergedConfigValues {
             }
         } else if (key.equals(ConfigKeys.JWT_ISSUERS)) {
             try {
-                values.put(key, YamlDocument.parse(value, Set.of()).root());
+                values.put(key, YamlDocument.parse(value).root());
             } catch (ConfigException e) {
                 throw withVariable(new ConfigException(key, key + ": " + e.getMessage()));
             }

@@ -5,7 +5,6 @@ import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.LocalNodeConfig;
 import io.serviceregistry.node.config.cluster.MembershipConfig;
 import io.serviceregistry.node.config.cluster.ReplicasConfig;
-import io.serviceregistry.node.config.cluster.UpgradeConfig;
 import io.serviceregistry.node.config.section.AuditConfig;
 import io.serviceregistry.node.config.section.AuthConfig;
 import io.serviceregistry.node.config.section.BackupConfig;
@@ -56,7 +55,6 @@ public record NodeConfig(
         LocalNodeConfig node,
         MembershipConfig membership,
         ReplicasConfig replicas,
-        UpgradeConfig upgrade,
         RaftConfig raft,
         DiskConfig disk,
         BackupConfig backup,
@@ -123,7 +121,6 @@ public record NodeConfig(
                 node,
                 MembershipConfig.read(values),
                 ReplicasConfig.read(values),
-                UpgradeConfig.read(values),
                 RaftConfig.read(values),
                 DiskConfig.read(values),
                 BackupConfig.read(values, node.dataDir()),

@@ -1,8 +1,9 @@
 package io.serviceregistry.node.config;
 
+import io.serviceregistry.internal.file.InvalidTextException;
+import io.serviceregistry.internal.file.TextFileReader;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.MessageEscaper;
-import io.serviceregistry.node.config.value.TextFileReader;
 import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,6 +32,8 @@ public final class NodeConfigLoader {
             return config;
         } catch (ConfigException e) {
             throw new ConfigException(e.key().orElse(null), file + ": " + e.getMessage());
+        } catch (InvalidTextException e) {
+            throw new ConfigException(null, file + ": " + e.getMessage());
         } catch (IOException e) {
             throw new ConfigException(
                     null, file + ": cannot be read (" + e.getClass().getSimpleName() + ": " + e.getMessage() + ")");
@@ -43,16 +46,21 @@ public final class NodeConfigLoader {
      * @throws ConfigException if the configuration is invalid
      */
     public static NodeConfig parse(String yaml, Map<String, String> environment) {
-        return new LegacyScalarResolver(yaml, environment).resolve(NodeConfigLoader::build);
+        MergedConfigValues sources = new MergedConfigValues(yaml, environment);
+        try {
+            return build(sources);
+        } catch (ConfigException e) {
+            throw sources.withVariable(e);
+        }
     }
 
-    private static NodeConfig build(MergedConfigValues sources, List<String> scalarWarnings) {
+    private static NodeConfig build(MergedConfigValues sources) {
         TypedConfigReader values = sources.values();
         return NodeConfig.read(
                 values,
                 sources::members,
                 () -> EffectiveSettings.of(values, sources.members()),
-                () -> Stream.of(scalarWarnings, values.warnings(), ConfigLinter.warnings(sources, values))
+                () -> Stream.of(values.warnings(), ConfigLinter.warnings(sources, values))
                         .flatMap(List::stream)
                         .map(MessageEscaper::escapeMessage)
                         .toList());

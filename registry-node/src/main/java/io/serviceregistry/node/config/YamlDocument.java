@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import io.serviceregistry.node.config.value.ConfigException;
 import java.io.IOException;
@@ -25,36 +24,22 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
  * to 8 and no to false. Values are identified by paths such as {@code cluster.members[0].id}.
  */
 final class YamlDocument {
-    /** A scalar whose YAML 1.1 value differs from its literal text. */
-    record Conversion(String literal, String converted) {}
-
     private static final int MAX_DEPTH = 16; // a valid configuration has four levels
     private static final Set<String> STANDARD_TAGS = Set.of("str", "int", "float", "bool", "null", "map", "seq");
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-    private static final Pattern UNCHANGED_BY_YAML = Pattern.compile("0|[1-9][0-9]*|true|false");
 
-    /** Initializes the YAML mapper lazily, because it is slow to create and few files need it. */
-    private static final class Converter {
-        static final YAMLMapper MAPPER = new YAMLMapper();
-    }
-
-    private final Set<String> convert;
-    private final Map<String, Conversion> conversions = new LinkedHashMap<>();
     private final Map<String, String> tags = new LinkedHashMap<>();
     private JsonNode root = MissingNode.getInstance();
 
-    private YamlDocument(Set<String> convert) {
-        this.convert = convert;
-    }
+    private YamlDocument() {}
 
     /**
      * Parses YAML text.
      *
-     * @param convert the paths of the scalars that get their YAML 1.1 value instead of the literal text
      * @throws ConfigException if the text is not YAML, or has several documents or an alias
      */
-    static YamlDocument parse(String yaml, Set<String> convert) {
-        YamlDocument document = new YamlDocument(convert);
+    static YamlDocument parse(String yaml) {
+        YamlDocument document = new YamlDocument();
         YAMLFactory factory = new YAMLFactory();
         factory.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
         try (YAMLParser parser = factory.createParser(yaml)) {
@@ -70,10 +55,6 @@ final class YamlDocument {
     /** Returns the root of the document, or a {@code MissingNode} if the file is empty. */
     JsonNode root() {
         return root;
-    }
-
-    Map<String, Conversion> conversions() {
-        return conversions;
     }
 
     /** Returns the custom YAML tags, such as {@code !env}, by path. They have no effect. */
@@ -131,28 +112,7 @@ final class YamlDocument {
         if (tag != null && !tag.isEmpty() && !STANDARD_TAGS.contains(tag.replace("tag:yaml.org,2002:", ""))) {
             tags.put(path, tag);
         }
-        if (parser.hasToken(JsonToken.VALUE_NULL)) {
-            return NODES.nullNode();
-        }
-        String literal = parser.getText();
-        String converted = converted(parser, literal);
-        if (!converted.equals(literal)) {
-            conversions.put(path, new Conversion(literal, converted));
-        }
-        return NODES.textNode(convert.contains(path) ? converted : literal);
-    }
-
-    private static String converted(YAMLParser parser, String literal) throws IOException {
-        if (parser.hasToken(JsonToken.VALUE_STRING)
-                || (parser.getTypeId() == null
-                        && UNCHANGED_BY_YAML.matcher(literal).matches())) {
-            return literal;
-        }
-        try {
-            return Converter.MAPPER.<JsonNode>readTree(parser).asText();
-        } catch (JsonProcessingException e) {
-            return literal; // resembles a number but is not one, such as .inf
-        }
+        return parser.hasToken(JsonToken.VALUE_NULL) ? NODES.nullNode() : NODES.textNode(parser.getText());
     }
 
     private static int line(YAMLParser parser) {

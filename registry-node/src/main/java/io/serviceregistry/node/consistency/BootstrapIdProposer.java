@@ -2,7 +2,6 @@ package io.serviceregistry.node.consistency;
 
 import io.serviceregistry.node.core.cluster.FoundCluster;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.state.BackupRestorer;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -65,6 +64,6 @@ public record BootstrapIdProposer(Clock clock) implements LeaderTask {
     }
 
     private static boolean isDue(CatalogView view) {
-        return view.image().featureLevel() >= FeatureLevel.BOOTSTRAP_ID && view.bootstrapId() == 0;
+        return view.bootstrapId() == 0;
     }
 }

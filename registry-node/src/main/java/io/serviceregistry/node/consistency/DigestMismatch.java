@@ -21,6 +21,13 @@ public record DigestMismatch(
         return text(majorityDigest);
     }
 
+    /** Describes the mismatch for operators. */
+    public String describe() {
+        return "the node's state differs from that of the " + (majorityDigest == null ? "other nodes" : "majority")
+                + " at log index " + logIndex + ": digest " + digestText()
+                + (majorityDigest == null ? "" : ", not " + majorityDigestText());
+    }
+
     private static String text(@Nullable Long digest) {
         return digest == null ? "" : String.format("%016x", digest);
     }

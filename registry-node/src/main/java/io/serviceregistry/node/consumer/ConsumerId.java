@@ -27,7 +27,7 @@ public record ConsumerId(
     }
 
     String ipAddress() {
-        return address.replace(ConsumerProtocol.DNS_ADDRESS_PREFIX, "");
+        return ConsumerProtocol.ipAddress(address);
     }
 
     int textLength() {

@@ -23,6 +23,11 @@ public enum ConsumerProtocol {
 
     private final String label = name().toLowerCase(Locale.ROOT);
 
+    /** Returns the address of a caller without {@link #DNS_ADDRESS_PREFIX}. */
+    public static String ipAddress(String address) {
+        return address.replace(DNS_ADDRESS_PREFIX, "");
+    }
+
     /** Returns true if the protocol finds a service whose name differs in case from the requested one. */
     public boolean ignoresCase() {
         return this == CONSUL || this == EUREKA || this == DNS;

@@ -7,25 +7,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Selects the first {@code limit} consumers of a service whose {@link ConsumerUsage#sortKey} is greater than {@code after}.
  *
- * @param byReportedService false to merge the rows that differ only in their reported service, as a node of release 1.1.0 expects
  * @param ownAddresses the addresses whose unnamed clients belong to the service, or null if the report needs no {@link ServiceCall calls}
  */
 public record ConsumerRange(
         ServiceKey service,
         String after,
         int limit,
-        boolean byReportedService,
         @Nullable Set<String> ownAddresses) {
-    public ConsumerRange(ServiceKey service, String after, int limit, boolean byReportedService) {
-        this(service, after, limit, byReportedService, null);
-    }
+    /** The query for a node's {@link RequestCounts}, which selects no service. */
+    public static final ConsumerRange REQUESTS = new ConsumerRange(new ServiceKey("", ""), "", 0);
 
     public ConsumerRange(ServiceKey service, String after, int limit) {
-        this(service, after, limit, true);
+        this(service, after, limit, null);
     }
 
     /** Returns the query for the calls to and from a service, which selects no consumers. */
     public static ConsumerRange ofCalls(ServiceKey service, Set<String> ownAddresses) {
-        return new ConsumerRange(service, "", 0, true, ownAddresses);
+        return new ConsumerRange(service, "", 0, ownAddresses);
     }
 }

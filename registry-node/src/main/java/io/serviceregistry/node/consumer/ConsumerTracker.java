@@ -34,6 +34,9 @@ public final class ConsumerTracker {
     /** The service name under which the readers of a whole namespace are recorded. */
     public static final String ALL_SERVICES = "";
 
+    /** Covers clients that poll, and is shorter than the delay of the alert, so that a service can be retired together with its callers. */
+    private static final long IN_USE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     /** The records may use the heap size divided by this. */
     private static final int HEAP_DIVISOR = 16;
 
@@ -115,6 +118,7 @@ public final class ConsumerTracker {
     private final CallerIndex byCaller = new CallerIndex();
     private final AtomicLongArray usedBytes = new AtomicLongArray(Pool.values().length);
     private final ConsumerActivity[] buckets = new ConsumerActivity[2 * OVERFLOW_BUCKETS];
+    private final RecentRequests requests;
     private final Clock clock;
     private final long maxBytes;
     private final long startNanos;
@@ -124,10 +128,16 @@ public final class ConsumerTracker {
     }
 
     ConsumerTracker(Clock clock, long maxBytes) {
+        this.requests = new RecentRequests(clock);
         this.clock = clock;
         this.maxBytes = maxBytes;
         this.startNanos = clock.monotonicNanos();
         Arrays.setAll(buckets, index -> new ConsumerActivity(startNanos));
+    }
+
+    /** Returns the counters of all requests, which are reported and swept together with the consumers. */
+    public RecentRequests requests() {
+        return requests;
     }
 
     /** Records an authorized read. */
@@ -154,6 +164,9 @@ public final class ConsumerTracker {
 
     /** Returns a range of a service's consumers. Reads all of them, which may take too long for an event loop. */
     public NodeConsumerReport report(String nodeId, ConsumerRange range) {
+        if (range.equals(ConsumerRange.REQUESTS)) {
+            return requests.report(nodeId);
+        }
         long nowNanos = clock.monotonicNanos();
         ServiceKey wanted = range.service();
         NavigableMap<String, ConsumerUsage> rows = new TreeMap<>();
@@ -188,7 +201,7 @@ public final class ConsumerTracker {
                                     id.ipAddress(),
                                     id.protocol().label(),
                                     id.cluster(),
-                                    range.byReportedService() ? id.reportedService() : "",
+                                    id.reportedService(),
                                     isNamespace(key),
                                     consumer.watches(),
                                     TimeUnit.NANOSECONDS.toMillis(consumer.idleNanos(nowNanos)),
@@ -209,8 +222,35 @@ public final class ConsumerTracker {
                 incoming.calls(), outgoing.calls(), incoming.isTruncated() || outgoing.isTruncated()));
     }
 
-    /** Frees the memory of expired records. Must be called periodically. Takes the lock for one record at a time. */
+    /**
+     * Returns true if a client watches a service by name, or has read it in the last minute. Prometheus and the readers of a whole namespace
+     * do not count, because they may never call it.
+     */
+    public boolean isInUse(ServiceKey wanted) {
+        long nowNanos = clock.monotonicNanos();
+        for (ServiceKey key : List.of(wanted, lowerCase(wanted))) {
+            ServiceRecord service = services.get(key);
+            if (service == null) {
+                continue;
+            }
+            if (service.overflow.idleNanos(nowNanos) < IN_USE_NANOS) {
+                return true;
+            }
+            for (Map.Entry<ConsumerId, ConsumerRecord> consumer : service.consumers.entrySet()) {
+                ConsumerProtocol protocol = consumer.getKey().protocol();
+                if (protocol != ConsumerProtocol.PROMETHEUS
+                        && (key.equals(wanted) || protocol.ignoresCase())
+                        && consumer.getValue().idleNanos(nowNanos) < IN_USE_NANOS) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Frees the memory of expired records. Must be called every 10 s. Takes the lock for one record at a time. */
     public void sweep() {
+        requests.startInterval();
         long nowNanos = clock.monotonicNanos();
         services.forEach((key, service) -> {
             service.consumers.forEach((id, consumer) -> {

@@ -4,8 +4,6 @@ import io.serviceregistry.node.codec.CorruptSnapshotException;
 import io.serviceregistry.node.codec.file.BackupContents;
 import io.serviceregistry.node.codec.file.BackupFile;
 import io.serviceregistry.node.config.NodeConfig;
-import io.serviceregistry.node.config.cluster.UpgradeConfig;
-import io.serviceregistry.node.config.value.ConfigKeys;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.fault.ExitCode;
@@ -68,8 +66,7 @@ public final class BackupRestore {
             DataDirectory.Preparation clear,
             Consumer<String> progress)
             throws StartException {
-        StateImage image = options.initialState(backup.image(), config.upgrade());
-        String warning = levelWarning(backup.image().featureLevel(), image.featureLevel());
+        StateImage image = options.initialState(backup.image());
         long lockWaitMillis = Math.max(0, image.locks().fence().untilMillis() - image.timeMillis());
         Path dataDir = config.node().dataDir();
         try (DataDirectory directory =
@@ -79,19 +76,11 @@ public final class BackupRestore {
             directory.finishRestore(fingerprint);
             return "restored " + image.instances() + " instances of cluster " + backup.clusterId() + " at revision "
                     + backup.image().revision() + " to " + dataDir + ": cluster " + clusterId + ", lock wait "
-                    + lockWaitMillis / 1_000 + " s" + warning + ", state " + fingerprint.substring(0, 12);
+                    + lockWaitMillis / 1_000 + " s, state " + fingerprint.substring(0, 12);
         } catch (IOException e) {
             throw new StartException(
                     ExitCode.DATA_DIRECTORY, "node.data-dir: " + dataDir + " cannot be written: " + e, e);
         }
-    }
-
-    private static String levelWarning(int saved, int restored) {
-        if (restored > saved) {
-            return " (feature level raised from " + saved + " to " + restored + ", which rules out a rollback; "
-                    + ConfigKeys.envVariable(UpgradeConfig.AUTO_FINALIZE) + "=false keeps the level)";
-        }
-        return "";
     }
 
     /** Rejects a new cluster beside the old one, because clients could reach both. */

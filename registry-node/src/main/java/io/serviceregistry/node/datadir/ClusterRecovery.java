@@ -68,9 +68,7 @@ public final class ClusterRecovery {
             StateImage stored = readRecovered(dataDir, newId);
             // Until the first start, the recovery can be repeated with other options.
             if (DataDirectory.hasStarted(dataDir)
-                    || stored.digest()
-                            == options.initialState(backup.image(), config.upgrade())
-                                    .digest()) {
+                    || stored.digest() == options.initialState(backup.image()).digest()) {
                 return dataDir + " was already recovered from this backup, as cluster " + newId
                         + ": nothing changed (to discard later writes, move the directory aside first)";
             }

@@ -2,7 +2,6 @@ package io.serviceregistry.node.engine;
 
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.write.LeaderTask;
 import java.util.List;
@@ -29,10 +28,7 @@ final class AccessControlEnabler implements LeaderTask {
 
     @Override
     public List<Command> dueCommands(CatalogView view, long timeMillis) {
-        if (!enforceAccess
-                || view.image().access().enforced()
-                || view.image().featureLevel() < FeatureLevel.ACCESS_CONTROL
-                || timeMillis < notBeforeMillis) {
+        if (!enforceAccess || view.image().access().enforced() || timeMillis < notBeforeMillis) {
             return List.of();
         }
         notBeforeMillis = timeMillis + RETRY_MILLIS;

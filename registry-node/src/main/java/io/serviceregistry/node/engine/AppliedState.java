@@ -44,8 +44,8 @@ public final class AppliedState {
         feed.subscribe(counts, Runnable::run);
         this.topicWaiters = new TopicWaiters(threads.watchFanout());
         this.dispatcher = new ApplyEventDispatcher(feed, topicWaiters, watches, threads.completions());
-        this.applier =
-                new LogApplier(views, dispatcher, verifier, settings.levels().highest());
+        this.applier = new LogApplier(
+                views, dispatcher, verifier, settings.levels().get().highest());
     }
 
     /** Returns the applier that committed log entries must be passed to. */

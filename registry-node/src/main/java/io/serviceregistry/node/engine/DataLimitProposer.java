@@ -1,7 +1,6 @@
 package io.serviceregistry.node.engine;
 
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.quota.SetDataLimit;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.ConsensusView;
@@ -62,7 +61,7 @@ public final class DataLimitProposer implements LeaderTask {
     @Override
     public List<Command> dueCommands(CatalogView view, long timeMillis) {
         long now = clock.monotonicNanos();
-        if (view.image().featureLevel() < FeatureLevel.QUOTAS || now - nextProposalNanos < 0) {
+        if (now - nextProposalNanos < 0) {
             return List.of();
         }
         // Null during a membership change, when the set of voters is undefined.

@@ -5,6 +5,7 @@ import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.replication.write.WriteBatchConfig;
 import io.serviceregistry.node.watch.WatchLimits;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record EngineSettings(
         String nodeId,
-        FeatureLevelSupport levels,
+        Supplier<FeatureLevelSupport> levels,
         int digestInterval,
         WatchLimits watches,
         WriteBatchConfig writes,

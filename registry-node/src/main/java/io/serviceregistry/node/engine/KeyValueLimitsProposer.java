@@ -1,7 +1,6 @@
 package io.serviceregistry.node.engine;
 
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.kv.KeyValueLimits;
 import io.serviceregistry.node.core.kv.SetKeyValueLimits;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Leader task that replicates this node's limits of the key-value store, if they differ from those in the state. They are not part of
- * the cluster settings, because those are proposed at every feature level.
+ * the cluster settings, because a leader proposes those before it has raised the feature level.
  */
 final class KeyValueLimitsProposer implements LeaderTask {
     /** Ticks until the command is proposed again; registry time may be stopped. A duplicate has no effect. */
@@ -43,8 +42,6 @@ final class KeyValueLimitsProposer implements LeaderTask {
     /** Delays writes by one round, so that the first write of a new or upgraded cluster is not rejected by the former limits. */
     @Override
     public boolean delaysWrites(CatalogView view) {
-        return limits != null
-                && !limits.equals(view.keys().scalars().limits())
-                && view.image().featureLevel() >= FeatureLevel.KEY_VALUE;
+        return limits != null && !limits.equals(view.keys().scalars().limits());
     }
 }

@@ -3,6 +3,7 @@ package io.serviceregistry.node.engine;
 import io.serviceregistry.node.consistency.BootstrapIdProposer;
 import io.serviceregistry.node.consistency.ConsistencyChecker;
 import io.serviceregistry.node.consistency.FeatureLevelRaiser;
+import io.serviceregistry.node.consistency.UpgradeBackup;
 import io.serviceregistry.node.lease.AbandonedImportExpirer;
 import io.serviceregistry.node.lease.CriticalInstanceRemover;
 import io.serviceregistry.node.lease.LeaseExpirer;
@@ -50,6 +51,7 @@ public final class RegistryEngine {
             Clock clock,
             EngineThreads threads,
             IntUnaryOperator replicaLevelLimit,
+            UpgradeBackup upgradeBackup,
             LeaderTask... otherTasks) {
         this.state = state;
         LeaseExpirer expirer = new LeaseExpirer();
@@ -73,7 +75,12 @@ public final class RegistryEngine {
                                         new KeyValueLimitsProposer(settings.keyValueLimits()),
                                         new ConsistencyChecker(state.digests(), consensus, peers, clock),
                                         new FeatureLevelRaiser(
-                                                settings.levels(), consensus, peers, replicaLevelLimit, clock),
+                                                settings.levels(),
+                                                consensus,
+                                                peers,
+                                                replicaLevelLimit,
+                                                upgradeBackup,
+                                                clock),
                                         new BootstrapIdProposer(clock)),
                                 Stream.of(otherTasks))
                         .toList(),

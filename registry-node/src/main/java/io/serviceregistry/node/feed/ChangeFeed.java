@@ -29,7 +29,7 @@ public final class ChangeFeed {
      * @param executor runs the callbacks. A direct executor runs them on the apply thread, and is only for callbacks that never block
      */
     public ChangeSubscription subscribe(ChangeSubscriber subscriber, Executor executor) {
-        ChangeSubscription subscription = new ChangeSubscription(subscriber, executor, views);
+        ChangeSubscription subscription = new ChangeSubscription(subscriber, executor, views, subscriptions::remove);
         subscriptions.add(subscription);
         return subscription;
     }

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +25,7 @@ public final class ChangeSubscription {
     private final ChangeSubscriber subscriber;
     private final Executor executor;
     private final Supplier<CatalogView> views;
+    private final Consumer<ChangeSubscription> onCancel;
 
     // Guarded by this.
     private List<ChangeSet> queue = new ArrayList<>();
@@ -37,7 +39,12 @@ public final class ChangeSubscription {
     private long resetRevision = -1;
     private boolean resetFailed;
 
-    ChangeSubscription(ChangeSubscriber subscriber, Executor executor, Supplier<CatalogView> views) {
+    ChangeSubscription(
+            ChangeSubscriber subscriber,
+            Executor executor,
+            Supplier<CatalogView> views,
+            Consumer<ChangeSubscription> onCancel) {
+        this.onCancel = onCancel;
         this.subscriber = subscriber;
         this.executor = executor;
         this.views = views;
@@ -49,6 +56,11 @@ public final class ChangeSubscription {
             clear(true);
         }
         schedule();
+    }
+
+    /** Ends the subscription. Changes that are already queued are still delivered. */
+    public void cancel() {
+        onCancel.accept(this);
     }
 
     /** Returns a future that completes once the subscriber has processed the changes and the reset that are queued now. */

@@ -79,6 +79,13 @@ public abstract class DerivedCatalogIndex<T> implements ChangeSubscriber {
         subscription().reset();
     }
 
+    /** Stops updating the value. The index must not be used afterwards. */
+    protected final synchronized void unsubscribe() {
+        if (subscription != null) {
+            subscription.cancel();
+        }
+    }
+
     private synchronized ChangeSubscription subscription() {
         if (subscription == null) {
             subscription = subscribe.apply(this);

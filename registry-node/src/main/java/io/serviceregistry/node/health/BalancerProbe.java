@@ -94,12 +94,16 @@ public final class BalancerProbe implements AutoCloseable {
         return outcome.status() == 200 ? BalancerState.SERVES : BalancerState.MAY_SERVE;
     }
 
-    /** A Kubernetes Service without endpoints refuses the connection, and a TCP load balancer without servers closes or resets it. */
+    /**
+     * A Kubernetes Service without endpoints refuses the connection, or with Cilium fails it inside this host. A TCP load balancer without
+     * servers closes or resets it.
+     */
     private static boolean isRejection(HttpOutcome outcome) {
         Throwable error = outcome.error();
         return (outcome.status() != 0 && outcome.status() != 200)
                 || error instanceof ClosedChannelException
                 || SystemErrors.isConnectionRefused(error)
+                || SystemErrors.isConnectionRejectedLocally(error)
                 || SystemErrors.isConnectionReset(error);
     }
 

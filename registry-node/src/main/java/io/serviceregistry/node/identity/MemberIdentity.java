@@ -215,7 +215,7 @@ public final class MemberIdentity implements IdentityCheck {
      * and a sole voter, which needs none, does not count its starts.
      *
      * @param members the committed voters if this node is one of them and is ready; otherwise empty
-     * @param countsGenerations false below feature level 10, where any member may return to a release that sends no identity
+     * @param countsGenerations false only in tests, for a member like those below feature level 10
      */
     public synchronized void save(Set<String> members, boolean countsGenerations, long wallMillis) throws IOException {
         ready = !members.isEmpty();

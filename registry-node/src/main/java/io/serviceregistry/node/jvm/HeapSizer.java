@@ -62,7 +62,7 @@ public final class HeapSizer {
     }
 
     private void onCollection() {
-        // Java 17 updates the first value only in mixed and full collections, although marking frees empty regions too.
+        // The first value can be older than the last marking, which frees empty regions too.
         long collected = oldGeneration.getCollectionUsage().getUsed();
         long used = oldGeneration.getUsage().getUsed();
         boolean marking = used > MARKING_OCCUPANCY * Runtime.getRuntime().totalMemory();

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.lease;
 
+import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -32,10 +33,18 @@ public final class OverrideAndGrantExpirer implements LeaderTask {
         // Registry time advances only with entries, so the wait for earlier lock holders needs one at every poll.
         boolean due = view.locks().fence().untilMillis() != 0
                 || view.image().preserved().values().stream().anyMatch(hold -> hold.untilMillis() <= timeMillis)
-                || view.image().overrides().values().stream().anyMatch(override -> override.isExpiredAt(timeMillis))
+                || view.image().overrides().values().stream().anyMatch(override -> isDue(override, view, timeMillis))
                 || view.image().weightOverrides().values().stream()
                         .anyMatch(override -> override.isExpiredAt(timeMillis))
-                || view.image().access().grants().values().stream().anyMatch(grant -> grant.isExpiredAt(timeMillis));
+                || view.image().access().grants().values().stream().anyMatch(grant -> grant.isDueAt(timeMillis));
         return due ? List.of(new EndDue(term)) : List.of();
+    }
+
+    private static boolean isDue(StatusOverride override, CatalogView view, long timeMillis) {
+        return override.isExpiredAt(timeMillis)
+                || override.expiresAtMillis()
+                        != override.expiryAt(
+                                timeMillis,
+                                scope -> view.instancesIn(scope).findAny().isPresent());
     }
 }

@@ -1,4 +1,4 @@
-/** The conversions to and from the public schema that both client protocols and calls between nodes need. */
+/** The conversions to and from the public schema that do not depend on the API operations. */
 @NullMarked
 package io.serviceregistry.node.mapper;
 

@@ -1,7 +1,8 @@
 package io.serviceregistry.node.membership;
 
-import io.serviceregistry.node.api.error.NoSuchMemberException;
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.error.ApiException;
 import io.serviceregistry.node.membership.MembershipChanger.Candidate;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.MembershipRejectedException;
@@ -46,7 +47,8 @@ record MemberReplacement(MembershipChanger changes, String nodeId) {
                 .find(nodeId)
                 .or(() -> changes.book().find(nodeId).map(addresses -> new ClusterMember(nodeId, addresses)));
         if (known.isEmpty()) {
-            return CompletableFuture.failedFuture(new NoSuchMemberException("node_id " + nodeId + ": no such member"));
+            return CompletableFuture.failedFuture(
+                    new ApiException(ErrorCode.MEMBER_NOT_FOUND, "node_id " + nodeId + ": no such member"));
         }
         // Read the voters before querying the node: the removal is a compare-and-set on this list.
         List<ClusterMember> voters = changes.electorate().members();

@@ -1,13 +1,13 @@
 package io.serviceregistry.node.membership;
 
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.internal.SizeSyntax;
 import io.serviceregistry.node.api.cluster.ClusterMembershipControl;
-import io.serviceregistry.node.api.error.NoSuchMemberException;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.quota.QuotaImage;
+import io.serviceregistry.node.error.ApiException;
 import io.serviceregistry.node.identity.VoterId;
 import io.serviceregistry.node.membership.address.AddressBook;
 import io.serviceregistry.node.replication.ConsensusControl;
@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +34,8 @@ import java.util.stream.Stream;
  *
  * <p>A change is rejected unless a majority of the new voters responds, because the cluster would otherwise stall in the middle of it. A
  * leader never removes itself: it transfers leadership first.
+ *
+ * @param joinIndex returns the join index of a member that is invited now; see {@link VoterId}
  */
 public record MembershipChanger(
         ClusterTopology cluster,
@@ -42,7 +45,8 @@ public record MembershipChanger(
         LocalMembership membership,
         MembershipClient.Factory clients,
         AddressBook book,
-        ViewPublisher views)
+        ViewPublisher views,
+        LongSupplier joinIndex)
         implements ClusterMembershipControl {
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
     static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
@@ -123,7 +127,8 @@ public record MembershipChanger(
         List<ClusterMember> voters =
                 present.stream().filter(each -> !each.id().equals(nodeId)).toList();
         if (voters.size() == present.size()) {
-            return CompletableFuture.failedFuture(new NoSuchMemberException("node_id " + nodeId + ": no such member"));
+            return CompletableFuture.failedFuture(
+                    new ApiException(ErrorCode.MEMBER_NOT_FOUND, "node_id " + nodeId + ": no such member"));
         }
         if (voters.isEmpty()) {
             return rejected(nodeId + " is the only member");
@@ -186,9 +191,7 @@ public record MembershipChanger(
         MembershipClient node = clients.create(Map.of(member.id(), member.peer()));
         String incarnation = candidate.info().record().incarnation();
         var bootstrapNodes = membership.info().record().bootstrapNodes();
-        long joinIndex =
-                views.current().image().featureLevel() >= FeatureLevel.VOTER_IDENTITY ? consensus.commitIndex() : 0;
-        return node.invite(member.id(), incarnation, bootstrapNodes, replacement, joinIndex, INVITE_TIMEOUT)
+        return node.invite(member.id(), incarnation, bootstrapNodes, replacement, joinIndex.getAsLong(), INVITE_TIMEOUT)
                 .thenApply(accepted -> new VoterId(member.id(), accepted, incarnation))
                 .whenComplete((done, failure) -> node.close())
                 .exceptionallyCompose(

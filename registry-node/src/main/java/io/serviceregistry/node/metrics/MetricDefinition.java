@@ -34,15 +34,14 @@ public enum MetricDefinition {
             "registry_state_time_seconds",
             "Replicated registry time; paused without a leader, and while expiry is suspended"),
     INSTANCES("registry_instances", "Registered instances in any status"),
-    /** See docs/reference/web-ui.md#instance-counts. Labels: {@code health} (healthy, held, unhealthy). */
+    /** See docs/guides/web-ui.md#instance-counts. Labels: {@code health} (healthy, held, unhealthy). */
     INSTANCES_BY_HEALTH("registry_instances_by_health", "Registered instances by health"),
     /** Both instances and sessions have leases. */
     LEASES("registry_leases", "Leases, including expired ones not yet removed"),
     SESSIONS("registry_sessions", "Open sessions"),
     LOCK_CLAIMS("registry_lock_claims", "Holders and waiters of all locks"),
     DATA_BYTES("registry_data_size_bytes", "Estimated heap of all stored data"),
-    DATA_BYTES_LIMIT(
-            "registry_data_max_size_bytes", "Limit on the stored data; 0 until the upgrade to feature level 12"),
+    DATA_BYTES_LIMIT("registry_data_max_size_bytes", "Limit on the stored data"),
     NAMESPACE_QUOTA_USED(
             "registry_namespace_quota_used", "Instances or bytes that count against the quota of a namespace"),
     NAMESPACE_QUOTA_LIMIT("registry_namespace_quota_limit", "Instances or bytes that the quota of a namespace allows"),
@@ -54,6 +53,15 @@ public enum MetricDefinition {
     LONG_POLL_WAKEUPS(
             "registry_long_poll_wakeups_total", "Requests for a lock, session or key that a change has woken"),
     SERVICES("registry_services", "Services with at least one instance"),
+    /**
+     * See docs/operations/incidents.md#write-your-own-alert. Labels: {@code health} (healthy, starting, draining, unhealthy, lost),
+     * {@code service_namespace}, {@code service_name}.
+     */
+    SERVICE_INSTANCES("registry_service_instances", "Instances of a service by health"),
+    /** Prometheus does not count as a client. Labels: {@code service_namespace}, {@code service_name}. */
+    SERVICE_IN_USE(
+            "registry_service_in_use",
+            "1 if a client of this node watches the service by name, or has looked it up in the last minute"),
     SERVICES_HELD("registry_services_held", "Services in self-preservation"),
     /** NaN if no service is in self-preservation. */
     SELF_PRESERVATION_REMAINING(
@@ -63,16 +71,16 @@ public enum MetricDefinition {
     INSTANCES_LOST(
             "registry_instances_lost", "Instances lost in the last hour that have neither returned nor been replaced"),
     /**
-     * See docs/operations/incidents.md#alert-on-a-service-without-a-healthy-instance. Labels: {@code cause} (unhealthy, removed,
+     * See docs/operations/incidents.md#alert-on-a-service-without-a-healthy-instance. Labels: {@code cause} (crashed, unhealthy, removed,
      * drained, maintenance).
      */
     SERVICES_UNAVAILABLE("registry_services_unavailable", "Services without a healthy instance"),
-    /** Covers up to 100 services that the scraper may discover. Labels: {@code cause}, {@code service_namespace}, {@code service_name}. */
+    /** Labels: {@code cause}, {@code service_namespace}, {@code service_name}. */
     SERVICE_UNAVAILABLE("registry_service_unavailable", "1 for a service without a healthy instance"),
     /** See docs/operations/runbooks.md#a-canary-gets-too-many-calls. */
     SERVICES_SHARE_EXCEEDED(
             "registry_services_share_exceeded", "Services in which a group gets far more calls than its share"),
-    /** Covers up to 100 services that the scraper may discover. Labels: {@code service_namespace}, {@code service_name}. */
+    /** Labels: {@code service_namespace}, {@code service_name}. */
     SERVICE_SHARE_EXCEEDED(
             "registry_service_share_exceeded", "1 for a service in which a group gets far more calls than its share"),
 
@@ -212,7 +220,7 @@ public enum MetricDefinition {
     /** The log has the client's reason. */
     XDS_NACKS("registry_xds_nacks_total", "Responses that an xDS client rejected"),
     /**
-     * An instance is counted each time the endpoint list of its service is built. See docs/reference/xds.md#omissions. Labels:
+     * An instance is counted each time the endpoint list of its service is built. See docs/internals/xds.md#omissions. Labels:
      * {@code reason} (invalid_name, denied_name, not_mirrored, not_synchronized, too_many_services, no_endpoint, no_ip_address, needs_tls,
      * duplicate_address, too_many_instances).
      */

@@ -3,7 +3,6 @@ package io.serviceregistry.node.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -12,14 +11,12 @@ import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.core.instrument.config.MeterFilter;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.serviceregistry.node.metrics.MetricDefinition.Kind;
 import io.serviceregistry.node.metrics.ScrapeResponse.Format;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -47,7 +44,7 @@ public final class NodeMetrics implements AutoCloseable {
     /** Meters whose names violate the Prometheus naming rules. {@code process.cpu.usage} covers their purpose. */
     private static final Set<String> EXCLUDED = Set.of("process.cpu.time", "system.cpu.count");
 
-    private final MeterRegistry registry = newRegistry();
+    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
     /** Listens to the JVM's garbage collectors until closed. */
     private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
@@ -130,9 +127,7 @@ public final class NodeMetrics implements AutoCloseable {
             body.writeBytes(gauge.text().getBytes(StandardCharsets.UTF_8));
         }
         try {
-            if (!(registry instanceof SimpleMeterRegistry)) {
-                Prometheus.scrape(registry, body, format);
-            }
+            registry.scrape(body, format.contentType());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -145,30 +140,9 @@ public final class NodeMetrics implements AutoCloseable {
         registry.close();
     }
 
-    /** Uses a plain registry in an application with Micrometer 1.12, such as Spring Boot 3.2. An embedded node has no scrape port. */
-    private static MeterRegistry newRegistry() {
-        try {
-            Class.forName("io.micrometer.prometheusmetrics.PrometheusConfig");
-            return Prometheus.newRegistry();
-        } catch (ClassNotFoundException e) {
-            return new SimpleMeterRegistry();
-        }
-    }
-
     private static void require(MetricDefinition metric, boolean kindFits) {
         if (!kindFits) {
             throw new IllegalArgumentException(metric + " is a " + metric.kind());
-        }
-    }
-
-    /** A separate class, so that the JVM can verify the outer one without the Prometheus registry. */
-    private static final class Prometheus {
-        static MeterRegistry newRegistry() {
-            return new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        }
-
-        static void scrape(MeterRegistry registry, OutputStream body, Format format) throws IOException {
-            ((PrometheusMeterRegistry) registry).scrape(body, format.contentType());
         }
     }
 }

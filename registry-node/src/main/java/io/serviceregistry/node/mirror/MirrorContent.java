@@ -46,7 +46,7 @@ public record MirrorContent(
     static long bytesOf(InstanceView view) {
         InstanceSpec spec = view.instance().spec();
         int strings = 3
-                + spec.tags().size()
+                + spec.requestedTags().size()
                 + 2
                         * (spec.endpoints().size()
                                 + spec.metadata().size()
@@ -164,7 +164,6 @@ public record MirrorContent(
                 expiries,
                 preserved,
                 empty.clients(),
-                empty.requests(),
                 empty.comparison(),
                 empty.access(),
                 empty.history(),

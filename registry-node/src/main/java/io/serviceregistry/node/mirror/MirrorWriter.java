@@ -203,7 +203,7 @@ public final class MirrorWriter {
                     until = nowNanos + retentionNanos(old.instance().spec());
                 }
                 if (until != null && until - nowNanos > 0 && received.find(key) == null) {
-                    received = received.with(key, old, 0);
+                    received = received.with(key, withoutHeldTags(old), 0);
                     retained = retained.plus(key, until);
                 }
             }
@@ -310,6 +310,19 @@ public final class MirrorWriter {
     private MirrorContent content() {
         MirrorCheckpoint now = current;
         return now == null ? MirrorContent.EMPTY : now.content();
+    }
+
+    /** The remote may give an exclusive tag to another instance while its former holder is retained. */
+    private static InstanceView withoutHeldTags(InstanceView view) {
+        InstanceSpec spec = view.instance().spec();
+        return spec.heldTags().isEmpty()
+                ? view
+                : new InstanceView(
+                        view.instance()
+                                .withAssignedTags(
+                                        claim -> false, spec.exclusive().withheld()::contains),
+                        view.override(),
+                        view.preserved());
     }
 
     private static long retentionNanos(InstanceSpec spec) {

@@ -7,7 +7,6 @@ import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import io.serviceregistry.proto.peer.v1.ExchangeRequest;
 import io.serviceregistry.proto.peer.v1.ExchangeResponse;
-import io.serviceregistry.proto.peer.v1.Origin;
 import io.serviceregistry.proto.peer.v1.PeerServiceGrpc;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -26,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A stream is opened by the first call that needs it. It is retired when its connection is lost or replaced, and when a call times out.
  * A retired stream gets no new calls, and is cancelled once its calls have completed. So a stream to an unresponsive peer buffers requests
  * for at most two timeouts.
- *
- * <p>If the peer runs an older version without the streaming method, calls are unary until the next connection.
  */
 final class CallMultiplexer {
     private record PendingCall(
@@ -42,7 +39,6 @@ final class CallMultiplexer {
 
     private @Nullable Stream writes;
     private @Nullable Stream reads;
-    private boolean unary;
     private long lastId;
 
     CallMultiplexer(PeerChannel link, EventLoop loop) {
@@ -55,19 +51,14 @@ final class CallMultiplexer {
         CompletableFuture<ExchangeResponse> response = new CompletableFuture<>();
         loop.execute(() -> {
             ExchangeRequest numbered = request.setId(++lastId).build();
-            if (unary) {
-                callUnary(numbered, timeout, response);
-            } else {
-                streamFor(numbered).send(numbered, timeout, response);
-            }
+            streamFor(numbered).send(numbered, timeout, response);
         });
         return response;
     }
 
-    /** Retires the current streams, so that later calls use the next connection, which may lead to another version of the peer. */
+    /** Retires the current streams, so that later calls use the next connection. */
     void onConnectionLost() {
         loop.execute(() -> {
-            unary = false;
             if (writes != null) {
                 writes.retire();
             }
@@ -88,38 +79,6 @@ final class CallMultiplexer {
 
     private Stream usable(@Nullable Stream stream) {
         return stream == null || stream.retired ? new Stream().start() : stream;
-    }
-
-    private void callUnary(ExchangeRequest request, Duration timeout, CompletableFuture<ExchangeResponse> response) {
-        Origin origin = request.getOrigin();
-        ExchangeResponse.Builder wrapped = ExchangeResponse.newBuilder();
-        CompletableFuture<ExchangeResponse.Builder> result = switch (request.getRequestCase()) {
-            case FORWARD -> {
-                var forward = request.getForward().toBuilder().setOrigin(origin).build();
-                yield link.call(PeerServiceGrpc.getForwardMethod(), forward, timeout)
-                        .thenApply(wrapped::setForward);
-            }
-            case READ_INDEX -> {
-                var read = request.getReadIndex().toBuilder().setOrigin(origin).build();
-                yield link.call(PeerServiceGrpc.getReadIndexMethod(), read, timeout)
-                        .thenApply(wrapped::setReadIndex);
-            }
-            case CURRENT_TERM -> {
-                var term =
-                        request.getCurrentTerm().toBuilder().setOrigin(origin).build();
-                yield link.call(PeerServiceGrpc.getCurrentTermMethod(), term, timeout)
-                        .thenApply(wrapped::setCurrentTerm);
-            }
-            case REQUEST_NOT_SET ->
-                CompletableFuture.failedFuture(new IllegalArgumentException("the request is empty"));
-        };
-        var unused = result.whenComplete((done, failure) -> {
-            if (failure == null) {
-                response.complete(done.build());
-            } else {
-                response.completeExceptionally(failure);
-            }
-        });
     }
 
     private static boolean matches(ExchangeRequest request, ExchangeResponse response) {
@@ -206,19 +165,12 @@ final class CallMultiplexer {
         private void closed(Status status) {
             retired = true;
             closed = true;
-            boolean unsupported = status.getCode() == Status.Code.UNIMPLEMENTED;
-            unary |= unsupported;
             List<PendingCall> calls = List.copyOf(pending.values());
             pending.clear();
             for (PendingCall call : calls) {
-                Duration remaining = Duration.ofNanos(call.timeout().getDelay(TimeUnit.NANOSECONDS));
                 call.timeout().cancel(false);
-                if (unsupported) {
-                    callUnary(call.request(), remaining, call.response());
-                } else {
-                    link.onFailure(status);
-                    call.fail(status.isOk() ? Status.INTERNAL : status);
-                }
+                link.onFailure(status);
+                call.fail(status.isOk() ? Status.INTERNAL : status);
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.peer;
 
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.PeerStatusSource;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ public final class CoalescedPeerStatus implements PeerStatusSource {
     private final Executor responses;
 
     /** The callers that wait for the next request. A member has an entry for one interval after each request. Guarded by this. */
-    private final Map<String, List<CompletableFuture<NodeStatusReport>>> waiting = new HashMap<>();
+    private final Map<String, List<CompletableFuture<StatusResponse>>> waiting = new HashMap<>();
 
     public CoalescedPeerStatus(PeerStatusSource peers, ScheduledExecutorService timer, Executor responses) {
         this.peers = peers;
@@ -36,11 +36,11 @@ public final class CoalescedPeerStatus implements PeerStatusSource {
 
     /** All callers must pass the same timeout, which starts when the request is sent. */
     @Override
-    public CompletableFuture<NodeStatusReport> statusOf(String nodeId, Duration timeout) {
+    public CompletableFuture<StatusResponse> statusOf(String nodeId, Duration timeout) {
         synchronized (this) {
             var callers = waiting.putIfAbsent(nodeId, new ArrayList<>());
             if (callers != null) {
-                CompletableFuture<NodeStatusReport> status = new CompletableFuture<>();
+                CompletableFuture<StatusResponse> status = new CompletableFuture<>();
                 callers.add(status);
                 return status;
             }
@@ -48,13 +48,13 @@ public final class CoalescedPeerStatus implements PeerStatusSource {
         return send(nodeId, timeout);
     }
 
-    private CompletableFuture<NodeStatusReport> send(String nodeId, Duration timeout) {
+    private CompletableFuture<StatusResponse> send(String nodeId, Duration timeout) {
         var unused = timer.schedule(() -> endInterval(nodeId, timeout), MIN_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
         return peers.statusOf(nodeId, timeout);
     }
 
     private void endInterval(String nodeId, Duration timeout) {
-        List<CompletableFuture<NodeStatusReport>> callers;
+        List<CompletableFuture<StatusResponse>> callers;
         synchronized (this) {
             callers = Objects.requireNonNull(waiting.remove(nodeId));
             if (callers.isEmpty()) {

@@ -3,7 +3,6 @@ package io.serviceregistry.node.peer;
 import io.grpc.Status;
 import io.netty.channel.ConnectTimeoutException;
 import io.serviceregistry.node.config.value.HostPort;
-import io.serviceregistry.node.mapper.NodeStatusMapper;
 import io.serviceregistry.node.membership.MembershipClient;
 import io.serviceregistry.node.membership.MembershipInfo;
 import io.serviceregistry.node.net.tls.NodeTls;
@@ -67,9 +66,8 @@ public final class MembershipGrpcClient implements MembershipClient {
     @Override
     public CompletableFuture<Capabilities> capabilities(String nodeId, Duration timeout) {
         return introduce(nodeId, timeout)
-                .thenApply(response -> new Capabilities(
-                        NodeStatusMapper.levelOf(response.getSupportedFeatureLevel()),
-                        response.getSupportedDataSizeBytes()));
+                .thenApply(response ->
+                        new Capabilities(response.getSupportedFeatureLevel(), response.getSupportedDataSizeBytes()));
     }
 
     @Override

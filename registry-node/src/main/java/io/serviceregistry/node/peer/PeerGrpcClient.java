@@ -3,7 +3,6 @@ package io.serviceregistry.node.peer;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.PeerStatusSource;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
@@ -11,7 +10,6 @@ import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.consumer.ConsumerRange;
 import io.serviceregistry.node.consumer.NodeConsumerReport;
 import io.serviceregistry.node.consumer.NodeConsumerReport.Coverage;
-import io.serviceregistry.node.mapper.NodeStatusMapper;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.replication.PeerFeatureLevels;
@@ -29,6 +27,7 @@ import io.serviceregistry.proto.peer.v1.PeerStatusRequest;
 import io.serviceregistry.proto.peer.v1.PeerStatusResponse;
 import io.serviceregistry.proto.peer.v1.ReadIndexRequest;
 import io.serviceregistry.proto.peer.v1.StateDigestRequest;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -100,27 +99,26 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
     }
 
     @Override
-    public CompletableFuture<NodeStatusReport> statusOf(String nodeId, Duration timeout) {
+    public CompletableFuture<StatusResponse> statusOf(String nodeId, Duration timeout) {
         PeerStatusRequest request =
                 PeerStatusRequest.newBuilder().setOrigin(origin.to(nodeId)).build();
         return call(nodeId, PeerServiceGrpc.getPeerStatusMethod(), request, timeout)
-                .thenApply(response -> NodeStatusMapper.fromSchema(response.getStatus()));
+                .thenApply(PeerStatusResponse::getStatus);
     }
 
     @Override
     public CompletableFuture<FeatureLevelSupport> levelSupport(String nodeId, Duration timeout) {
         return statusOf(nodeId, timeout)
-                .thenApply(
-                        status -> new FeatureLevelSupport(status.supportedFeatureLevel(), status.holdsFeatureLevel()));
+                .thenApply(status ->
+                        new FeatureLevelSupport(status.getSupportedFeatureLevel(), status.getHoldsFeatureLevel()));
     }
 
     /** Requests the highest limit on the size of all data that a member allows. The future fails if it does not respond in a second. */
     public CompletableFuture<Long> supportedDataBytes(String nodeId) {
-        return statusOf(nodeId, Duration.ofSeconds(1))
-                .thenApply(status -> status.dataSize().supportedBytes());
+        return statusOf(nodeId, Duration.ofSeconds(1)).thenApply(StatusResponse::getSupportedDataSizeBytes);
     }
 
-    /** Requests the consumers that a member has recorded. The future fails if it does not respond, but not if its release records none. */
+    /** Requests the consumers that a member has recorded. The future fails if it does not respond, but not if it is waiting to join. */
     public CompletableFuture<NodeConsumerReport> consumersOf(String nodeId, ConsumerRange range, Duration timeout) {
         LocalConsumersRequest request =
                 PeerConsumerMapper.toSchema(range).setOrigin(origin.to(nodeId)).build();

@@ -4,11 +4,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.codec.CorruptLogException;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
-import io.serviceregistry.node.mapper.NodeStatusMapper;
-import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.PeerTransport.ForwardedCommand;
 import io.serviceregistry.node.replication.PeerTransport.ForwardedOutcome;
@@ -28,6 +25,7 @@ import io.serviceregistry.proto.peer.v1.ReadIndexRequest;
 import io.serviceregistry.proto.peer.v1.ReadIndexResponse;
 import io.serviceregistry.proto.peer.v1.StateDigestRequest;
 import io.serviceregistry.proto.peer.v1.StateDigestResponse;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -61,10 +59,9 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
     private final ForwardedWriteHandler writes;
     private final ReadIndexProvider readIndexes;
     private final LongFunction<OptionalLong> digests;
-    private final Supplier<NodeStatusReport> ownStatus;
+    private final Supplier<StatusResponse> ownStatus;
     private final Consumer<String> onPeerStopping;
     private final Predicate<String> onPeerOverloaded;
-    private final ResponseHeaderMapper headers;
 
     public PeerGrpcService(
             ClusterTopology cluster,
@@ -72,7 +69,7 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
             ForwardedWriteHandler writes,
             ReadIndexProvider readIndexes,
             LongFunction<OptionalLong> digests,
-            Supplier<NodeStatusReport> ownStatus,
+            Supplier<StatusResponse> ownStatus,
             Consumer<String> onPeerStopping,
             Predicate<String> onPeerOverloaded) {
         this.cluster = cluster;
@@ -83,7 +80,6 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
         this.ownStatus = ownStatus;
         this.onPeerStopping = onPeerStopping;
         this.onPeerOverloaded = onPeerOverloaded;
-        this.headers = new ResponseHeaderMapper(cluster, consensus, () -> 0); // Peers do not read the bootstrap id.
     }
 
     @Override
@@ -92,6 +88,7 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
                 (ServerCallStreamObserver<ExchangeResponse>) observer, cluster, this::execute);
     }
 
+    /** This and the next two methods serve nodes of release 1.3.0, which leave the stream after this node has waited to join. */
     @Override
     public void forward(ForwardRequest request, StreamObserver<ForwardResponse> observer) {
         if (!rejectIfOtherCluster(request.getOrigin(), observer)) {
@@ -130,11 +127,10 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
             }
             boolean majorityKeepsUp = request.getOverloaded()
                     && onPeerOverloaded.test(request.getOrigin().getNodeId());
-            var status = NodeStatusMapper.toSchema(ownStatus.get(), headers);
             PeerResponses.send(
                     observer,
                     PeerStatusResponse.newBuilder()
-                            .setStatus(status)
+                            .setStatus(ownStatus.get())
                             .setMajorityKeepsUp(majorityKeepsUp)
                             .build());
         }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Sends administrative requests to the local Raft member: transfer leadership, change the voters, purge the log, and pause elections.
  * Thread-safe, never blocks.
  *
- * <p>The "async" methods of Ratis 3.3.0 block until the request has started ({@code RaftServerImpl.executeSubmitServerRequestAsync} joins).
+ * <p>The "async" methods of Ratis 3.3.1 block until the request has started ({@code RaftServerImpl.executeSubmitServerRequestAsync} joins).
  * That requires the member's lock, which Ratis also holds while it persists a vote, forever if the disk is stuck. Requests therefore run on
  * a dedicated thread: the caller may be the thread that has to detect the stuck disk.
  */

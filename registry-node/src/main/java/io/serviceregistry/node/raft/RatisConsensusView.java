@@ -1,6 +1,7 @@
 package io.serviceregistry.node.raft;
 
 import io.serviceregistry.node.identity.IdentityCheck;
+import io.serviceregistry.node.raft.workaround.MemberIdTransport;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.StateVerifier;
 import java.util.Optional;
@@ -72,6 +73,11 @@ record RatisConsensusView(
     @Override
     public long commitIndex() {
         return isRunning() ? division.getRaftLog().getLastCommittedIndex() : 0;
+    }
+
+    @Override
+    public void announceCommit(long index) {
+        ((MemberIdTransport) division.getRaftServer().getServerRpc()).commits().announce(index);
     }
 
     @Override

@@ -1,15 +1,14 @@
 package io.serviceregistry.node.replica;
 
-import io.serviceregistry.node.api.cluster.ReplicaReport;
 import io.serviceregistry.node.consumer.ConsumerRange;
 import io.serviceregistry.node.consumer.NodeConsumerReport;
-import io.serviceregistry.node.mapper.ReplicaStatusMapper;
 import io.serviceregistry.node.peer.PeerConsumerMapper;
 import io.serviceregistry.node.peer.PeerGrpcClient;
 import io.serviceregistry.proto.peer.v1.LocalConsumersRequest;
 import io.serviceregistry.proto.peer.v1.ReplicaReportRequest;
 import io.serviceregistry.proto.peer.v1.ReplicaServiceGrpc;
 import io.serviceregistry.proto.peer.v1.SubmitConsumersRequest;
+import io.serviceregistry.proto.v1.ReplicaStatus;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -52,10 +51,9 @@ public final class ReplicaReporter {
     }
 
     /** Sends a report to each voter that has responded to the previous one. Must be called every {@link #INTERVAL}. */
-    public void tick(ReplicaReport status, Set<String> hostAddresses) {
-        ReplicaReportRequest.Builder report = ReplicaReportRequest.newBuilder()
-                .setStatus(ReplicaStatusMapper.toSchema(status))
-                .addAllHostAddresses(hostAddresses);
+    public void tick(ReplicaStatus status, Set<String> hostAddresses) {
+        ReplicaReportRequest.Builder report =
+                ReplicaReportRequest.newBuilder().setStatus(status).addAllHostAddresses(hostAddresses);
         long expectedIndex = highestIndexes.remove();
         highestIndexes.add(voters.highestIndex());
         for (String id : cluster.contactIds()) {

@@ -289,10 +289,10 @@ public final class VoterTracker {
 
     private static String describe(Status status, Throwable failure) {
         if (Causes.of(failure).anyMatch(SSLException.class::isInstance)) {
-            return "fails the TLS handshake (check the certificates, and that it runs 1.2.0 or later)";
+            return "fails the TLS handshake (check the certificates)";
         }
         return switch (status.getCode()) {
-            case UNIMPLEMENTED -> "runs a release before 1.2.0, or is waiting to join its cluster";
+            case UNIMPLEMENTED -> "is waiting to join its cluster";
             case DEADLINE_EXCEEDED -> "does not respond";
             default -> "cannot be reached (" + Causes.root(failure).getMessage() + ')';
         };

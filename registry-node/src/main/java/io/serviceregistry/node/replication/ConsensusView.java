@@ -3,7 +3,7 @@ package io.serviceregistry.node.replication;
 import java.util.Optional;
 import java.util.SortedSet;
 
-/** Read-only view of this node's Raft state. All methods are thread-safe, do not block, and return the current value. */
+/** A view of this node's Raft state. All methods are thread-safe, do not block, and return the current value. */
 public interface ConsensusView {
     /** The Raft role of a node. */
     enum Role {
@@ -46,6 +46,9 @@ public interface ConsensusView {
 
     /** Returns the highest log index known to be committed, or 0 if the Raft server is not running. */
     long commitIndex();
+
+    /** Hints that a read on another node waits for a commit index, which a busy leader would otherwise send with its next entries. */
+    default void announceCommit(long index) {}
 
     /** Returns the highest log index applied on this node, including internal Raft entries, or 0 if the Raft server is not running. */
     long appliedIndex();

@@ -68,7 +68,7 @@ public sealed interface ExclusionCause {
         @Override
         public Description describe(InstanceSpec example) {
             return new Description(
-                    "The registry retains the expired instance in self-preservation, but enough instances with a valid lease take all calls.",
+                    "The registry retains the expired instance in self-preservation, but offers it only to lookups that match no live instance.",
                     "Calls return when the lease is renewed. If the retained instances are really down, end self-preservation instead, so that they are removed.",
                     "",
                     "",

@@ -1,10 +1,12 @@
 package io.serviceregistry.node.traffic;
 
+import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.ServiceWeights;
 import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The number of healthy instances of a service before and after an override. As in {@link ServiceWeights#wouldEmpty}, instances in
@@ -16,12 +18,16 @@ public record HealthyChange(ServiceKey service, int before, int after) {
             ServiceKey service, List<InstanceView> current, ServiceWeights weights, List<InstanceView> overridden) {
         Predicate<InstanceView> counted =
                 current.stream().anyMatch(weights::justifiesDrain) ? weights::justifiesDrain : InstanceView::isOffered;
-        long before = current.stream().filter(counted).count();
-        long after = weights.healthy(overridden::stream)
-                .map(InstanceView::ignoringShares)
-                .filter(counted)
-                .count();
-        return new HealthyChange(service, (int) before, (int) after);
+        return new HealthyChange(
+                service,
+                countCalled(current.stream().filter(counted)),
+                countCalled(weights.healthy(overridden::stream)
+                        .map(InstanceView::ignoringShares)
+                        .filter(counted)));
+    }
+
+    private static int countCalled(Stream<InstanceView> candidates) {
+        return TrafficRule.select(candidates.toList(), InstanceView::preserved).size();
     }
 
     public boolean empties() {

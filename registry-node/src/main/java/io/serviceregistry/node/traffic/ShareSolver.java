@@ -90,9 +90,7 @@ final class ShareSolver {
     static List<Instance> called(ServiceWeights weights, List<InstanceView> instances) {
         List<Instance> healthy =
                 weights.healthy(instances::stream).map(InstanceView::instance).toList();
-        List<Instance> live =
-                healthy.stream().filter(instance -> !instance.expired()).toList();
-        return TrafficRule.excludesPreserved(live.size(), healthy.size()) ? live : healthy;
+        return TrafficRule.select(healthy, Instance::expired);
     }
 
     private ServiceWeights solve() {

@@ -1,20 +1,21 @@
 package io.serviceregistry.node.watch;
 
-import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
-import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.feed.ChangeLog;
 import io.serviceregistry.node.feed.CoalescedRevisions;
 import io.serviceregistry.node.feed.InstanceSizeEstimator;
+import io.serviceregistry.node.watch.RetentionChange.Seen;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +36,7 @@ record ChangeLogReader(ChangeLog log, WatchFilter filter, WatchBatchLimits limit
     record Batch(long toRevision, boolean coalesced, Iterator<WatchEvent> events) {}
 
     /** The net effect of several changes to one instance: its state before the first and after the last. */
-    private record NetChange(
-            @Nullable InstanceView before, @Nullable InstanceView after, long revision, ChangeReason reason) {}
+    private record NetChange(InstanceChange change, long revision) {}
 
     /** Returns the batch that starts at {@code revision}, or empty if that revision is no longer retained. */
     Optional<Batch> next(long revision) {
@@ -52,11 +52,12 @@ record ChangeLogReader(ChangeLog log, WatchFilter filter, WatchBatchLimits limit
         long bytes = 0;
         long to = revision - 1;
         for (ChangeSet set : block.get()) {
-            if (needsOwnBatch(set)) {
-                return Optional.of(events.isEmpty() ? lazyBatch(set) : new Batch(to, false, events.iterator()));
+            Seen seen = seen(set);
+            if (needsOwnBatch(set, seen)) {
+                return Optional.of(events.isEmpty() ? lazyBatch(set, seen) : new Batch(to, false, events.iterator()));
             }
-            for (InstanceChange change : set.changes()) {
-                Optional<WatchEvent> event = findEvent(set, change);
+            for (InstanceChange change : seen.changes()) {
+                Optional<WatchEvent> event = findEvent(set.revision(), change);
                 if (event.isPresent()) {
                     events.add(event.get());
                     bytes += InstanceSizeEstimator.of(event.get().instance());
@@ -70,23 +71,31 @@ record ChangeLogReader(ChangeLog log, WatchFilter filter, WatchBatchLimits limit
         return Optional.of(new Batch(to, false, events.iterator()));
     }
 
+    private Seen seen(ChangeSet set) {
+        Seen seen = RetentionChange.seenThrough(filter, set);
+        return seen.maxSize() > 1 && HandoverOrder.isNeededFor(set.changes())
+                ? new Seen(seen.maxSize(), HandoverOrder.of(seen.changes()))
+                : seen;
+    }
+
     /** Returns true for a large change set, and for one that a mirror's remote has coalesced, whose batch must say so. */
-    private boolean needsOwnBatch(ChangeSet set) {
-        return set.changes().size() > limits.maxEvents() || CoalescedRevisions.isIn(set);
+    private boolean needsOwnBatch(ChangeSet set, Seen seen) {
+        return seen.maxSize() > limits.maxEvents() || CoalescedRevisions.isIn(set);
     }
 
     /**
      * Returns one change set as its own batch, with lazily created events. A status override may change 100,000 instances, and a list
      * of those events would take megabytes per slow watcher, whereas the change set is shared.
      */
-    private Batch lazyBatch(ChangeSet set) {
-        Stream<WatchEvent> events = set.changes().stream().flatMap(change -> findEvent(set, change).stream());
+    private Batch lazyBatch(ChangeSet set, Seen seen) {
+        Stream<WatchEvent> events = StreamSupport.stream(seen.changes().spliterator(), false)
+                .flatMap(change -> findEvent(set.revision(), change).stream());
         return new Batch(set.revision(), CoalescedRevisions.isIn(set), events.iterator());
     }
 
-    private Optional<WatchEvent> findEvent(ChangeSet set, InstanceChange change) {
+    private Optional<WatchEvent> findEvent(long revision, InstanceChange change) {
         return filter.covers(change.key().service())
-                ? WatchEvent.of(filter, set.revision(), change.key(), change.before(), change.after(), change.reason())
+                ? WatchEvent.of(filter, revision, change.key(), change.before(), change.after(), change.reason())
                 : Optional.empty();
     }
 
@@ -103,10 +112,14 @@ record ChangeLogReader(ChangeLog log, WatchFilter filter, WatchBatchLimits limit
                 break;
             }
             for (ChangeSet set : block.get()) {
-                if (needsOwnBatch(set)) {
-                    return Optional.of(nets.isEmpty() ? lazyBatch(set) : coalescedBatch(to, nets));
+                Seen seen = seen(set);
+                if (needsOwnBatch(set, seen)) {
+                    return Optional.of(nets.isEmpty() ? lazyBatch(set, seen) : coalescedBatch(to, nets));
                 }
-                bytes += add(set, nets);
+                if (!nets.isEmpty() && wouldExchangeTags(set, nets)) {
+                    return Optional.of(coalescedBatch(to, nets));
+                }
+                bytes += add(set, seen, nets);
                 to = set.revision();
                 if (nets.size() >= limits.maxEvents() || bytes >= limits.maxBytes()) {
                     break;
@@ -116,26 +129,44 @@ record ChangeLogReader(ChangeLog log, WatchFilter filter, WatchBatchLimits limit
         return Optional.of(coalescedBatch(to, nets));
     }
 
+    /** Returns true if merging a change set into {@code nets} would make one event {@linkplain HandoverOrder#isExchange exchange} tags. */
+    private boolean wouldExchangeTags(ChangeSet set, Map<InstanceKey, NetChange> nets) {
+        for (InstanceChange change : set.changes()) {
+            if (HandoverOrder.isConcerned(change)
+                    && filter.covers(change.key().service())
+                    && HandoverOrder.isExchange(merged(nets.get(change.key()), change))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static InstanceChange merged(@Nullable NetChange former, InstanceChange change) {
+        return former == null
+                ? change
+                : new InstanceChange(change.key(), former.change().before(), change.after(), change.reason());
+    }
+
     private Batch coalescedBatch(long to, Map<InstanceKey, NetChange> nets) {
-        List<WatchEvent> events = new ArrayList<>();
-        nets.forEach((key, net) -> WatchEvent.of(filter, net.revision(), key, net.before(), net.after(), net.reason())
-                .ifPresent(events::add));
+        List<WatchEvent> events = nets.values().stream()
+                .sorted(Comparator.comparingInt(net -> HandoverOrder.rank(net.change())))
+                .flatMap(net -> findEvent(net.revision(), net.change()).stream())
+                .toList();
         return new Batch(to, !nets.isEmpty(), events.iterator());
     }
 
     /** Merges a change set into {@code nets}, and returns the estimated bytes of the newly added instances. */
-    private long add(ChangeSet set, Map<InstanceKey, NetChange> nets) {
+    private long add(ChangeSet set, Seen seen, Map<InstanceKey, NetChange> nets) {
         long bytes = 0;
-        for (InstanceChange change : set.changes()) {
+        for (InstanceChange change : seen.changes()) {
             if (!filter.covers(change.key().service())) {
                 continue;
             }
             NetChange former = nets.get(change.key());
-            InstanceView before = former == null ? change.before() : former.before();
-            if (former == null && !filter.matches(before) && !filter.matches(change.after())) {
+            if (former == null && !filter.matches(change.before()) && !filter.matches(change.after())) {
                 continue; // a later matching change also starts from a non-matching state
             }
-            nets.put(change.key(), new NetChange(before, change.after(), set.revision(), change.reason()));
+            nets.put(change.key(), new NetChange(merged(former, change), set.revision()));
             bytes += former == null ? InstanceSizeEstimator.of(change.after()) : 0;
         }
         return bytes;

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.watch;
 
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.view.NamespaceSelector;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -20,10 +21,11 @@ final class SubscriptionIndex {
     void add(WatchSubscription subscription) {
         all.add(subscription);
         WatchFilter filter = subscription.filter();
-        if (filter.services().isEmpty()) {
+        if (!filter.namesServices()) {
             byNamespace
                     .computeIfAbsent(filter.namespace(), namespace -> new LinkedHashSet<>())
                     .add(subscription);
+            return;
         }
         filter.services()
                 .forEach(service -> byService
@@ -34,8 +36,9 @@ final class SubscriptionIndex {
     void remove(WatchSubscription subscription) {
         all.remove(subscription);
         WatchFilter filter = subscription.filter();
-        if (filter.services().isEmpty()) {
+        if (!filter.namesServices()) {
             remove(byNamespace, filter.namespace(), subscription);
+            return;
         }
         filter.services()
                 .forEach(service -> remove(byService, new ServiceKey(filter.namespace(), service), subscription));
@@ -52,17 +55,23 @@ final class SubscriptionIndex {
         return List.copyOf(all);
     }
 
-    /** Returns the subscriptions to a service, including those to its whole namespace. */
+    /** Returns the subscriptions to a service, including those to its whole namespace or to all. */
     List<WatchSubscription> of(ServiceKey service) {
         List<WatchSubscription> found = new ArrayList<>(byService.getOrDefault(service, Set.of()));
         found.addAll(byNamespace.getOrDefault(service.namespace(), Set.of()));
+        for (WatchSubscription everywhere : byNamespace.getOrDefault(NamespaceSelector.ALL, Set.of())) {
+            if (everywhere.filter().covers(service)) {
+                found.add(everywhere);
+            }
+        }
         return found;
     }
 
-    /** Returns the number of subscriptions that {@link #of} would return, in constant time. */
+    /** Returns the number of subscriptions that {@link #of} would visit, in constant time. */
     int countOf(ServiceKey service) {
         return byService.getOrDefault(service, Set.of()).size()
-                + byNamespace.getOrDefault(service.namespace(), Set.of()).size();
+                + byNamespace.getOrDefault(service.namespace(), Set.of()).size()
+                + byNamespace.getOrDefault(NamespaceSelector.ALL, Set.of()).size();
     }
 
     boolean isEmpty() {

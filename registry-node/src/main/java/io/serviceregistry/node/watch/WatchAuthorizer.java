@@ -1,7 +1,9 @@
 package io.serviceregistry.node.watch;
 
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Checks that a watcher is still authorized to receive its watch. Called before every message, so it must be fast. Thread-safe. */
 public interface WatchAuthorizer {
@@ -18,5 +20,10 @@ public interface WatchAuthorizer {
      */
     default long unchangedSince() {
         return 0;
+    }
+
+    /** Returns a test of whether the watcher may learn that a service exists in a state, even if it does not watch that service. */
+    default Predicate<ServiceKey> visibleIn(CatalogView view) {
+        return service -> false;
     }
 }

@@ -1,8 +1,10 @@
 package io.serviceregistry.node.watch;
 
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.error.ApiException;
 import io.serviceregistry.node.feed.ChangeLog;
 import io.serviceregistry.node.feed.ChangeLogView;
 import io.serviceregistry.node.feed.ChangeSubscriber;
@@ -44,6 +46,7 @@ public final class WatchHub implements ChangeSubscriber {
     private final Executor pool;
     private final FairSlotPool<WatchSlotOwner> open;
     private final SubscriptionIndex subscriptions = new SubscriptionIndex();
+    private final RetentionTracker retention = new RetentionTracker();
     private final BookmarkSender bookmarks;
     private final WatchCounters counts;
     /** Held while changes are appended or the subscriptions are accessed. */
@@ -80,7 +83,7 @@ public final class WatchHub implements ChangeSubscriber {
         this.pool = pool;
         this.bookmarks = new BookmarkSender(pool);
         this.open = new FairSlotPool<>(
-                limits.maxWatches(), displaced -> displaced.end(new TooManyWatchesException(limits.maxWatches())));
+                limits.maxWatches(), displaced -> displaced.end(tooManyWatches(limits.maxWatches())));
         this.counts = new WatchCounters();
         this.mirrorLag = new AtomicLong();
         this.ofMirror = false;
@@ -112,15 +115,17 @@ public final class WatchHub implements ChangeSubscriber {
 
     @Override
     public void onChanges(List<ChangeSet> changes, CatalogView view) {
-        if (!tryMarkInline(changes)) {
+        // The first change of a service in self-preservation reads all its instances, which must not delay the apply
+        // thread.
+        if (!view.image().preserved().isEmpty() || !tryMarkInline(changes, view)) {
             enqueue(() -> {
-                changes.forEach(this::append);
+                retention.annotate(changes, view).forEach(this::append);
                 reauthorizeIfNeeded();
             });
         }
     }
 
-    private boolean tryMarkInline(List<ChangeSet> changes) {
+    private boolean tryMarkInline(List<ChangeSet> changes, CatalogView view) {
         if (changes.size() > MAX_INLINE_MARKS || !marking.tryLock()) {
             return false;
         }
@@ -129,7 +134,7 @@ public final class WatchHub implements ChangeSubscriber {
                     && current.get().image().access().revision() == authorizedRevision
                     && isSmall(changes);
             if (inline) {
-                changes.forEach(this::append);
+                retention.annotate(changes, view).forEach(this::append);
                 markedRevision = log.last();
             }
             return inline;
@@ -204,6 +209,7 @@ public final class WatchHub implements ChangeSubscriber {
     public void onReset(CatalogView view) {
         enqueue(() -> {
             log.reset(view.image().revision());
+            retention.clear();
             subscriptions.all().forEach(each -> each.resync(view, Reason.STATE_REPLACED));
         });
     }
@@ -211,6 +217,10 @@ public final class WatchHub implements ChangeSubscriber {
     /** Adds a listener that runs after {@link #closeAll} and {@link #reopen}. It must not block or throw. */
     public void addStateListener(Runnable listener) {
         listeners.add(listener);
+    }
+
+    public void removeStateListener(Runnable listener) {
+        listeners.remove(listener);
     }
 
     /** Adds a listener that runs with each {@link #tick}. It must not block or throw. */
@@ -245,7 +255,7 @@ public final class WatchHub implements ChangeSubscriber {
         return tasks.get() > 0 ? List.of() : bookmarks.take(caller, groupId, markedRevision);
     }
 
-    /** Starts a watch, or throws {@link TooManyWatchesException} if the limit is reached and the caller has its fair share. */
+    /** Starts a watch, or throws {@link ApiException} with {@code TOO_MANY_WATCHES} if the limit is reached and the caller has its fair share. */
     public WatchSubscription watch(WatchStartPoint start, WatchFilter filter, WatchSink sink) {
         return watch(start, filter, sink, () -> {});
     }
@@ -259,7 +269,7 @@ public final class WatchHub implements ChangeSubscriber {
         });
         if (!open.tryAdd(caller, subscription)) {
             onEnd.run();
-            throw new TooManyWatchesException(limits.maxWatches());
+            throw tooManyWatches(limits.maxWatches());
         }
         enqueue(() -> register(subscription, start, Reason.OTHER_CLUSTER));
         return subscription;
@@ -301,11 +311,11 @@ public final class WatchHub implements ChangeSubscriber {
      * Counts a stream that follows the change feed by itself against the limit of open watches.
      *
      * @return a task that frees the slot
-     * @throws TooManyWatchesException if the limit is reached and the caller has its fair share
+     * @throws ApiException with {@code TOO_MANY_WATCHES} if the limit is reached and the caller has its fair share
      */
     public Runnable acquireSlot(String caller, WatchSlotOwner stream) {
         if (!open.tryAdd(caller, stream)) {
-            throw new TooManyWatchesException(limits.maxWatches());
+            throw tooManyWatches(limits.maxWatches());
         }
         return () -> open.remove(caller, stream);
     }
@@ -390,5 +400,9 @@ public final class WatchHub implements ChangeSubscriber {
 
     public WatchCounters counts() {
         return counts;
+    }
+
+    private static ApiException tooManyWatches(int limit) {
+        return new ApiException(ErrorCode.TOO_MANY_WATCHES, limit + " watches are open on this node already", limit);
     }
 }

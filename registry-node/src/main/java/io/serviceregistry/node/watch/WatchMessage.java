@@ -1,16 +1,22 @@
 package io.serviceregistry.node.watch;
 
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** A message that a watch sends to its watcher. */
 public sealed interface WatchMessage {
     /** One chunk of a snapshot: matching instances in key order, from the state that the following {@link Synced} identifies. */
     record Snapshot(List<InstanceView> instances) implements WatchMessage {}
 
-    /** Marks the end of a snapshot. The preceding chunks contain all matching instances. */
-    record Synced(CatalogView view) implements WatchMessage {}
+    /**
+     * Marks the end of a snapshot. The preceding chunks contain all matching instances.
+     *
+     * @param visible tests whether the watcher may learn that a service of the view exists
+     */
+    record Synced(CatalogView view, Predicate<ServiceKey> visible) implements WatchMessage {}
 
     /**
      * The matching changes between two revisions.

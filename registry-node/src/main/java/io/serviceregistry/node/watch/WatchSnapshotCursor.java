@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Iterates over the instances of a view that match a watch filter, in chunks of bounded size. Not thread-safe. */
 final class WatchSnapshotCursor {
@@ -19,13 +20,16 @@ final class WatchSnapshotCursor {
     private final WatchBatchLimits limits;
     private Iterator<Service> services;
     private Iterator<InstanceView> instances = Collections.emptyIterator();
-    private String lastService = "";
+    private @Nullable ServiceKey lastService;
+
+    /** True if the current service is in self-preservation and has a live instance that the filter selects. */
+    private boolean anyLive;
 
     WatchSnapshotCursor(CatalogView view, WatchFilter filter, WatchBatchLimits limits) {
         this.view = view.catalogOnly();
         this.filter = filter;
         this.limits = limits;
-        this.services = filter.services().isEmpty() ? page() : named();
+        this.services = filter.namesServices() ? named() : page();
     }
 
     CatalogView view() {
@@ -37,7 +41,7 @@ final class WatchSnapshotCursor {
         List<InstanceView> part = new ArrayList<>();
         long bytes = 0;
         while (part.size() < limits.maxEvents() && bytes < limits.messageBytes() && advance()) {
-            InstanceView instance = instances.next();
+            InstanceView instance = instances.next().besideLive(anyLive);
             if (filter.matches(instance)) {
                 part.add(instance);
                 bytes += InstanceSizeEstimator.of(instance);
@@ -50,7 +54,7 @@ final class WatchSnapshotCursor {
     private boolean advance() {
         while (!instances.hasNext()) {
             if (!services.hasNext()) {
-                if (!filter.services().isEmpty()) {
+                if (filter.namesServices()) {
                     return false;
                 }
                 services = page();
@@ -59,8 +63,9 @@ final class WatchSnapshotCursor {
                 }
             }
             Service service = services.next();
-            lastService = service.key().service();
+            lastService = service.key();
             instances = view.iterate(service);
+            anyLive = view.isPreserved(service.key()) && view.hasLive(service.key(), filter.selector());
         }
         return true;
     }
@@ -73,6 +78,7 @@ final class WatchSnapshotCursor {
     }
 
     private Iterator<Service> page() {
-        return view.services(filter.namespace(), lastService, PAGE_SIZE).iterator();
+        return view.servicesAfter(filter.namespace(), lastService, PAGE_SIZE, filter::covers)
+                .iterator();
     }
 }

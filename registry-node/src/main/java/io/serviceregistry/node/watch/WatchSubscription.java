@@ -350,7 +350,7 @@ public final class WatchSubscription implements WatchHandle, WatchSlotOwner {
         List<InstanceView> part = cursor.next();
         if (part.isEmpty()) {
             snapshot = null;
-            send(new Synced(cursor.view()));
+            send(new Synced(cursor.view(), authorizer.visibleIn(cursor.view())));
         } else {
             send(new Snapshot(part));
         }

@@ -1,16 +1,19 @@
 package io.serviceregistry.node.watch;
 
+import io.serviceregistry.internal.ErrorCode;
+import io.serviceregistry.node.error.ApiException;
+import java.util.Map;
+
 /** Closes a watch whose watcher is too slow: its unread changes are no longer retained, or it has read nothing for a minute. */
-public final class WatchTooSlowException extends RuntimeException {
+public final class WatchTooSlowException extends ApiException {
     private final long resumeRevision;
 
     public WatchTooSlowException(long resumeRevision) {
         super(
+                ErrorCode.WATCH_TOO_SLOW,
                 "the watcher is too slow: its unread changes are no longer retained, or it has read"
                         + " nothing for a minute; the last revision sent is " + resumeRevision,
-                null,
-                false,
-                false);
+                Map.of("resume_revision", Long.toString(resumeRevision)));
         this.resumeRevision = resumeRevision;
     }
 

@@ -26,7 +26,7 @@ public final class RecordingWrites implements CommandSubmitter, LeaseRenewalSubm
     public record Submitted(WritePriority lane, LoggedCommand command, Duration timeout) {}
 
     private final List<Submitted> submitted = new ArrayList<>();
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private StateMachineDriver registry = StateMachineDriver.started();
     private final ViewPublisher views = new ViewPublisher(view(), Runnable::run);
     private volatile Consumer<ChangeSet> onChange = changes -> {};
     private volatile Consumer<CatalogView> onReplacement = view -> {};
@@ -77,6 +77,12 @@ public final class RecordingWrites implements CommandSubmitter, LeaseRenewalSubm
         change.accept(registry);
         views.publish(view());
         onReplacement.accept(view());
+    }
+
+    /** Replaces the registry with an empty one at the given feature level. Must precede all writes. */
+    public synchronized void startOverAt(int level) {
+        registry = StateMachineDriver.startedAt(level);
+        views.publish(view());
     }
 
     /** Sets the listeners for the changes of submitted commands, and for views that result from {@link #change}. */

@@ -12,7 +12,6 @@ import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,21 +20,25 @@ import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the operators file and the authentication of operators by bearer token. */
 class OperatorTokensTest {
     @TempDir
     Path directory;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void acceptsByteOrderMarksCrlfAndUtf16(String charset) throws IOException {
+    @Test
+    void aFileInUtf16FailsStartupWithItsCause() throws IOException {
+        Files.writeString(file(), "root " + hash("root"), StandardCharsets.UTF_16);
+
+        assertThatThrownBy(this::open)
+                .hasMessage("auth.operators: " + file()
+                        + ": line 1 is not UTF-8 (expected: a file saved as UTF-8, not as UTF-16 or Latin-1)");
+    }
+
+    @Test
+    void acceptsAByteOrderMarkAndCrlf() throws IOException {
         Files.writeString(
-                file(),
-                "\uFEFF# Jörg's\r\n\r\n  root\t\u00A0" + hash("root").toUpperCase(Locale.ROOT) + " # desk\r\n",
-                Charset.forName(charset));
+                file(), "\uFEFF# Jörg's\r\n\r\n  root\t\u00A0" + hash("root").toUpperCase(Locale.ROOT) + " # desk\r\n");
 
         assertThat(authenticateWith(open(), " bearer  " + token("root") + ' ')
                         .identity()

@@ -7,8 +7,6 @@ import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import io.serviceregistry.node.testkit.ParserFuzzer.NeverThrown;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -43,14 +41,12 @@ class RequestCredentialsFuzzTest {
     void fuzzesTheOperatorsFile(@TempDir Path directory) {
         String good = "# Ours.\r\nroot " + AuthFixtures.hash("root") + "\n\n\tother\t" + AuthFixtures.hash("other")
                 + " # hers\n";
-        for (Charset charset : List.of(UTF_8, StandardCharsets.UTF_16)) {
-            ParserFuzzer.bytes(
-                    getClass(),
-                    good.getBytes(charset),
-                    StartException.class,
-                    bytes -> new OperatorTokens(Optional.of(Files.write(directory.resolve("operators"), bytes)))
-                            .findName(AuthFixtures.hash("root"))
-                            .ifPresent(name -> assertThat(name).matches("operator:[\\w.-]{1,64}")));
-        }
+        ParserFuzzer.bytes(
+                getClass(),
+                good.getBytes(UTF_8),
+                StartException.class,
+                bytes -> new OperatorTokens(Optional.of(Files.write(directory.resolve("operators"), bytes)))
+                        .findName(AuthFixtures.hash("root"))
+                        .ifPresent(name -> assertThat(name).matches("operator:[\\w.-]{1,64}")));
     }
 }

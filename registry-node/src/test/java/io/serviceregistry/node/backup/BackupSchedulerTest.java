@@ -31,6 +31,7 @@ class BackupSchedulerTest implements BackupScheduler.Source {
     private StateMachineDriver registry = StateMachineDriver.started();
     private boolean confirmed = true;
     private boolean trusted = true;
+    private double maxShare = 1;
     private Runnable afterRead = () -> {};
 
     @TempDir
@@ -171,6 +172,24 @@ class BackupSchedulerTest implements BackupScheduler.Source {
         assertThat(files()).isEqualTo(good);
     }
 
+    @Test
+    void aFullDirectoryKeepsTheNewestBackupAndTheLastOneBeforeALoss() throws IOException {
+        runIntervals(2);
+        Path lastGood = files().get(1);
+        registry = StateMachineDriver.started();
+        runIntervals(1);
+        double twoFiles = Files.size(lastGood) + 1.5 * Files.size(files().get(2));
+        maxShare = twoFiles / Files.getFileStore(dir).getTotalSpace();
+        schedule = start(SERIES, 0);
+
+        runIntervals(3);
+        assertThat(files()).hasSize(2).contains(lastGood);
+
+        maxShare = 0;
+        start(SERIES, 0).run();
+        assertThat(files()).hasSize(1).doesNotContain(lastGood);
+    }
+
     private static BackupFileNaming series(String nodeId, String incarnation) {
         return new BackupFileNaming("test", nodeId, new TreeMap<>(Map.of("n1", incarnation)));
     }
@@ -179,7 +198,7 @@ class BackupSchedulerTest implements BackupScheduler.Source {
         return new BackupScheduler(
                 NodeConfigs.with("backup: {keep: 2, interval: " + INTERVAL.toMillis() + "ms, dir: '" + dir + "'}")
                         .backup(),
-                new BackupDirectory(dir, series, temporary, reserveBytes),
+                new BackupDirectory(dir, series, temporary, reserveBytes, maxShare),
                 this,
                 clock);
     }

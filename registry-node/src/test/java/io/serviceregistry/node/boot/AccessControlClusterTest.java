@@ -19,7 +19,6 @@ import io.serviceregistry.node.auth.TokenFormat;
 import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.core.access.SetGrant;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.testkit.AuthFixtures;
@@ -71,7 +70,6 @@ class AccessControlClusterTest {
     private Path directory;
     private InProcessCluster nodes;
     private ClusterHttpClient root;
-    private volatile int levelOfN3 = FeatureLevel.ACCESS_CONTROL - 1;
 
     AccessControlClusterTest() throws Exception {
         authority = new TestCertificateAuthority();
@@ -97,10 +95,7 @@ class AccessControlClusterTest {
                     raft: {snapshot-entries: 100, preserved-log-entries: 100, log-segment-size: 2MB}
                     """.formatted(directory, directory, id));
         }
-        nodes = InProcessCluster.stableLeader(
-                directory,
-                id -> settings.getOrDefault(id, ""),
-                id -> id.equals("n3") ? levelOfN3 : FeatureLevel.NEWEST);
+        nodes = InProcessCluster.stableLeader(directory, id -> settings.getOrDefault(id, ""));
         root = new ClusterHttpClient(nodes).withToken(token("root"));
     }
 
@@ -114,18 +109,11 @@ class AccessControlClusterTest {
 
     @Test
     @Order(1)
-    void admitsOnlyOperatorsUntilAllNodesSupportGrants() throws Exception {
+    void admitsOnlyOperatorsAtFirst() throws Exception {
         eventually(() -> root.ok("POST", "n1", "/register", PAYMENTS));
         assertThat(root.withToken("").status("POST", "n1", "/register", PAYMENTS))
                 .isEqualTo(401);
-        assertThat(root.send("POST", "n1", "/v1/grants", "{\"who\": \"anonymous\"}")
-                        .body())
-                .contains("FEATURE_LEVEL_TOO_LOW");
-        awaitConsistencyCheck();
 
-        nodes.stop("n3");
-        levelOfN3 = FeatureLevel.NEWEST;
-        nodes.start("n3");
         eventually(() -> root.grant("n3", grant("pay", rule(AccessVerb.REGISTER, "payments"))));
         awaitConsistencyCheck();
     }

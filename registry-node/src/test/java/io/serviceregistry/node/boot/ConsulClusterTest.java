@@ -25,6 +25,8 @@ class ConsulClusterTest {
                     .contains("127.0.0.1/web");
             assertThat(sendOk(http, "GET n1 /v1/health/service/web?passing")).contains("service:web");
             assertThat(sendOk(http, "GET n1 /v1/status")).contains("n1");
+            sendOk(http, "PUT n1 /v1/kv/config/web 5s");
+            assertThat(sendOk(http, "GET n2 /v1/kv/config/web?raw")).isEqualTo("5s");
             assertThat(http.status("GET", "n3", "/v1/status/leader", "")).isEqualTo(404);
 
             verifyAgentFailure(http);

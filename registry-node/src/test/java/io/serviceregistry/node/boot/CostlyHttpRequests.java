@@ -98,6 +98,8 @@ final class CostlyHttpRequests {
         bodies.put("a megabyte of empty values", Body.of(full));
         bodies.put("a megabyte of empty values, compressed", gzip(full));
         bodies.put("many empty values", Body.of(legal));
+        bodies.put("many long names, compressed", gzip(withValue(valid, longNames(random), random)));
+        bodies.put("a megabyte that ends too early, compressed", gzip(unfinished(valid, random)));
         bodies.put("many XML elements, compressed", gzip(elements));
         bodies.put(
                 "deep nesting",
@@ -107,6 +109,21 @@ final class CostlyHttpRequests {
                 Body.of(withValue(
                         valid, '"' + pattern(random, random.nextBoolean() ? 60_000 : MAX_BODY_BYTES) + '"', random)));
         return bodies;
+    }
+
+    /** Returns an object whose names no parser has seen before. */
+    private static String longNames(RandomGenerator random) {
+        String name = "a".repeat(pick(List.of(100, 1_000, 40_000), random)) + random.nextInt(1_000_000);
+        return IntStream.range(0, MAX_BODY_BYTES / (name.length() + 12))
+                .mapToObj(i -> '"' + name + i + "\":0")
+                .collect(Collectors.joining(",", "{", "}"));
+    }
+
+    /** Returns a body whose mistake a parser finds only after it has read all values. */
+    private static String unfinished(String valid, RandomGenerator random) {
+        String value = '"' + "a".repeat(pick(List.of(10, 1_000), random)) + "\",";
+        String body = withValue(valid, '[' + value.repeat(MAX_BODY_BYTES / value.length()) + "0]", random);
+        return body.substring(0, body.lastIndexOf('}'));
     }
 
     /** Gives one field of a body another value. The old one moves to a field that no route knows. */

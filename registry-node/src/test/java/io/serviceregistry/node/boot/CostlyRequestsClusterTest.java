@@ -37,8 +37,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -70,6 +73,9 @@ class CostlyRequestsClusterTest {
     /** Far above the time of a lookup on a busy machine, and far below that of the costly requests together. */
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
 
+    private static final Set<Status.Code> SERVER_ERRORS =
+            Set.of(Status.Code.UNKNOWN, Status.Code.INTERNAL, Status.Code.UNIMPLEMENTED);
+
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -92,6 +98,10 @@ class CostlyRequestsClusterTest {
     private MemberAddresses node;
     private List<ManagedChannel> channels = List.of();
     private int lookups;
+    private final List<String> faults = new ArrayList<>();
+
+    /** The shapes that have caused an outage. They are not sent again, because each outage costs a restart. */
+    private final Set<String> harmfulShapes = new HashSet<>();
 
     @BeforeEach
     void start(@TempDir Path directory) {
@@ -110,7 +120,7 @@ class CostlyRequestsClusterTest {
                         .build())
                 .limit(CONNECTIONS + 1)
                 .toList();
-        await().atMost(Duration.ofMinutes(2)).ignoreExceptions().untilAsserted(() -> register("bystander", 0, ""));
+        awaitBystander();
     }
 
     @AfterEach
@@ -128,18 +138,22 @@ class CostlyRequestsClusterTest {
             methods.forEach((method, type) -> CostlyMessages.of(type, random).forEach((shape, message) -> {
                 CallOptions options =
                         random.nextInt(4) == 0 ? CallOptions.DEFAULT : CallOptions.DEFAULT.withCompression("gzip");
-                assertThat(sendWhileLookingUp(
-                                method + " with " + shape,
+                sendWhileLookingUp(
+                                method,
+                                shape,
                                 connection -> RawGrpcCall.send(
                                                 channels.get(connection),
                                                 method,
                                                 options.withDeadlineAfter(PATIENCE.toMillis(), TimeUnit.MILLISECONDS),
                                                 message)
                                         .join()
-                                        .getCode()))
-                        .as("%s with %s", method, shape)
-                        .doesNotContain(Status.Code.UNKNOWN, Status.Code.INTERNAL, Status.Code.UNIMPLEMENTED);
+                                        .getCode())
+                        .stream()
+                        .filter(SERVER_ERRORS::contains)
+                        .findAny()
+                        .ifPresent(code -> faults.add(method + " with " + shape + ": " + code));
             }));
+            assertThat(faults).isEmpty();
         });
     }
 
@@ -190,31 +204,52 @@ class CostlyRequestsClusterTest {
             for (String[] route : routes) {
                 CostlyHttpRequests.of(route[0], route[1], route[2], random)
                         .forEach((shape, request) -> sendWhileLookingUp(
-                                route[0] + ' ' + route[1] + " with " + shape, connection -> send(request, connection)));
+                                route[0] + ' ' + route[1], shape, connection -> send(request, connection)));
             }
+            assertThat(faults).isEmpty();
         });
     }
 
-    /** Sends a request from every connection, looks up a service meanwhile and afterwards, and returns the outcomes. */
-    private <T> List<T> sendWhileLookingUp(String description, IntFunction<T> request) {
+    /** Sends a request from every connection, looks up a service meanwhile and afterwards, and returns the outcomes. Records any fault. */
+    private <T> List<T> sendWhileLookingUp(String target, String shape, IntFunction<T> request) {
+        if (harmfulShapes.contains(shape)) {
+            return List.of();
+        }
+        String description = target + " with " + shape;
+        int logged = nodes.log("n1").length();
         List<CompletableFuture<T>> outcomes = IntStream.range(0, CONNECTIONS)
                 .mapToObj(connection -> CompletableFuture.supplyAsync(() -> request.apply(connection), senders))
                 .toList();
+        String outage = null;
         try {
             lookUp();
             outcomes.forEach(CompletableFuture::join);
             lookUp();
         } catch (Exception | AssertionError e) {
-            String log = nodes.log("n1");
-            throw new AssertionError(
-                    "a lookup failed during " + description + "; the log ends with: "
-                            + log.substring(Math.max(0, log.length() - 300)),
-                    e);
+            outage = (nodes.isRunning("n1") ? "a lookup failed: " : "the node ended: ") + e;
+            faults.add(description + ": " + outage);
         }
-        assertThat(nodes.log("n1").lines().filter(line -> line.contains("Error") || line.contains(" ERROR ")))
-                .as(description)
-                .isEmpty();
+        nodes.log("n1")
+                .substring(logged)
+                .lines()
+                .filter(line -> line.contains("Error") || line.contains(" ERROR "))
+                .findFirst()
+                .ifPresent(line -> faults.add(description + ": the node logged " + line));
+        if (outage != null) {
+            harmfulShapes.add(shape);
+            nodes.kill("n1");
+            nodes.start("n1");
+            awaitBystander();
+        }
         return outcomes.stream().map(CompletableFuture::join).toList();
+    }
+
+    private void awaitBystander() {
+        await().atMost(Duration.ofMinutes(2)).ignoreExceptions().untilAsserted(() -> {
+            register("bystander", 0, "");
+            channels.forEach(ManagedChannel::resetConnectBackoff);
+            lookUp();
+        });
     }
 
     /** Looks up the bystander through gRPC, and through the Consul API with a filter that no cache has seen. */

@@ -50,6 +50,11 @@ class FeatureLevelClusterTest {
                   interval-entries: 1
                 """, id -> new NodeTestHooks() {
             @Override
+            public Duration rollbackPeriod() {
+                return Duration.ZERO;
+            }
+
+            @Override
             public int supportedLevel() {
                 return supportedLevels.getOrDefault(id, OLD);
             }

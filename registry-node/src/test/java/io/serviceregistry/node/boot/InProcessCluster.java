@@ -8,7 +8,6 @@ import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.config.value.ConfigException;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.datadir.BackupRestore;
 import io.serviceregistry.node.datadir.RestoreOptions;
 import io.serviceregistry.node.fault.StartException;
@@ -47,7 +46,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -98,13 +96,19 @@ final class InProcessCluster implements AutoCloseable {
 
     /** Allocates the ports and configuration of a single-node cluster with the given id, without starting it. */
     InProcessCluster(Path directory, String clusterId) {
+        this(directory, clusterId, 1, "");
+    }
+
+    private InProcessCluster(Path directory, String clusterId, int nodes, String settings) {
         this.parts = id -> NodeTestHooks.STANDARD;
         this.stableLeader = Optional.empty();
         this.directory = directory;
         this.clusterId = clusterId;
-        this.settings = id -> "";
-        ports.addAll(FreePorts.find(PORTS));
-        ids.add("n1");
+        this.settings = id -> settings;
+        ports.addAll(FreePorts.find(PORTS * nodes));
+        for (int i = 1; i <= nodes; i++) {
+            ids.add("n" + i);
+        }
     }
 
     InProcessCluster(
@@ -148,31 +152,31 @@ final class InProcessCluster implements AutoCloseable {
         }
     }
 
-    /** Starts three nodes with a stable leader, for a test that is not about elections: see {@link StableLeaderElections}. */
-    static InProcessCluster stableLeader(Path directory, String settings) throws Exception {
-        return stableLeader(directory, id -> settings, id -> FeatureLevel.NEWEST);
+    /** Returns a cluster whose nodes the test starts one by one. */
+    static InProcessCluster stopped(int nodes, Path directory, String settings) {
+        InProcessCluster cluster = new InProcessCluster(directory, CLUSTER_ID, nodes, settings);
+        cluster.ids.forEach(id -> cluster.channels.put(id, cluster.newChannel(id)));
+        return cluster;
     }
 
-    /** Starts three nodes with a stable leader. {@code settings} and {@code level} are called with the node id at each start. */
-    static InProcessCluster stableLeader(Path directory, UnaryOperator<String> settings, ToIntFunction<String> level)
-            throws Exception {
-        return stableLeader(directory, CLUSTER_ID, settings, level);
+    /** Starts three nodes with a stable leader, for a test that is not about elections: see {@link StableLeaderElections}. */
+    static InProcessCluster stableLeader(Path directory, String settings) throws Exception {
+        return stableLeader(directory, id -> settings);
+    }
+
+    /** Starts three nodes with a stable leader. {@code settings} is called with the node id at each start. */
+    static InProcessCluster stableLeader(Path directory, UnaryOperator<String> settings) throws Exception {
+        return stableLeader(directory, CLUSTER_ID, settings);
     }
 
     /** Starts three nodes with a stable leader and the given cluster id. */
-    static InProcessCluster stableLeader(
-            Path directory, String clusterId, UnaryOperator<String> settings, ToIntFunction<String> level)
+    static InProcessCluster stableLeader(Path directory, String clusterId, UnaryOperator<String> settings)
             throws Exception {
         StableLeaderElections leadership = new StableLeaderElections();
         Function<String, NodeTestHooks> parts = id -> new NodeTestHooks() {
             @Override
             public RatisNode raft(RaftSettings raft, RaftDependencies surroundings) throws IOException {
                 return leadership.member(raft, surroundings);
-            }
-
-            @Override
-            public int supportedLevel() {
-                return level.applyAsInt(id);
             }
         };
         return new InProcessCluster(

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.TestJwtIssuer;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
@@ -47,7 +46,6 @@ class JwtUsersClusterTest {
     private final TestJwtIssuer kubernetes;
     private final String ana;
     private final InProcessCluster nodes;
-    private volatile int levelOfN3 = FeatureLevel.RECORDED_USERS - 1;
 
     JwtUsersClusterTest(@TempDir Path directory) throws Exception {
         this.directory = directory;
@@ -58,8 +56,7 @@ class JwtUsersClusterTest {
         String settings = InProcessCluster.QUICK_STOP
                 + "auth: {mode: closed, operators: '%s', %s, jwt-claim: groups, jwt-issuers: [{name: k8s, %s}]}\n"
                         .formatted(operators, company.settings("jwt-"), kubernetes.settings(""));
-        nodes = InProcessCluster.stableLeader(
-                directory, id -> settings, id -> id.equals("n3") ? levelOfN3 : FeatureLevel.NEWEST);
+        nodes = InProcessCluster.stableLeader(directory, settings);
     }
 
     @AfterEach
@@ -69,8 +66,10 @@ class JwtUsersClusterTest {
     }
 
     @Test
-    void everyChangeNamesItsUserDuringAndAfterAnUpgrade() throws Exception {
-        awaitLevel(levelOfN3);
+    void everyChangeNamesItsUser() throws Exception {
+        for (String id : nodes.ids()) {
+            eventually(() -> call(id, ROOT, "/v1/grants", ""));
+        }
         grant("jwt:platform", "'discover', 'operate'", "*");
         grant("jwt@k8s:system:serviceaccount:shop:*", "'register'", "cart");
         String instance = "{'instance': {'key': {'instance_id': 'c1'}, 'zone': 'a', 'lease': {'ttl_millis': 900000},"
@@ -85,20 +84,10 @@ class JwtUsersClusterTest {
                         .body())
                 .contains("jwt@k8s:platform lacks OPERATE");
 
-        call("n2", ana, "/v1/overrides:drain", zone("a"));
-        assertAudited("n2", "as DRAINING");
         assertThat(call("n3", ROOT, SERVICE + "/history", "").findValuesAsText("caller"))
-                .containsExactly("user=jwt:ana, jwt:platform", "jwt@k8s:" + CART);
-        assertThat(call("n3", ana, "/v1/overrides", "")
-                        .at("/overrides/0/set_by")
-                        .asText())
-                .isEmpty();
+                .containsExactly("jwt@k8s:" + CART);
 
-        levelOfN3 = FeatureLevel.NEWEST;
-        nodes.stop("n3");
-        nodes.start("n3");
         nodes.startReplica("r1");
-        awaitLevel(FeatureLevel.NEWEST);
         eventually(() -> call("r1", ana, "/v1/overrides", ""));
 
         call("r1", ana, "/v1/overrides:drain", zone("a"));
@@ -159,17 +148,7 @@ class JwtUsersClusterTest {
     }
 
     private static String zone(String zone) {
-        return "{'group': {'zone': '" + zone + "'}}";
-    }
-
-    private void awaitLevel(int level) {
-        for (String id : nodes.ids()) {
-            eventually(() -> {
-                call(id, ROOT, "/v1/grants", "");
-                assertThat(call(id, ROOT, "/v1/status", "").get("feature_level").asInt())
-                        .isEqualTo(level);
-            });
-        }
+        return "{'group': {'namespace': 'default', 'zone': '" + zone + "'}}";
     }
 
     private static void eventually(ThrowingRunnable assertion) {

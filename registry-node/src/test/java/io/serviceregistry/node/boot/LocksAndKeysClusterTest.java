@@ -20,6 +20,8 @@ import io.serviceregistry.proto.v1.GetLockRequest;
 import io.serviceregistry.proto.v1.HeldLock;
 import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
 import io.serviceregistry.proto.v1.ListKeysRequest;
+import io.serviceregistry.proto.v1.ListLocksRequest;
+import io.serviceregistry.proto.v1.ListSessionsRequest;
 import io.serviceregistry.proto.v1.LockServiceGrpc;
 import io.serviceregistry.proto.v1.OpenSessionRequest;
 import io.serviceregistry.proto.v1.PutKeyRequest;
@@ -27,6 +29,7 @@ import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.ReleaseLockRequest;
 import io.serviceregistry.proto.v1.RenewRequest;
+import io.serviceregistry.proto.v1.RequestId;
 import io.serviceregistry.proto.v1.ResumeLocksRequest;
 import io.serviceregistry.proto.v1.WatchKeysRequest;
 import io.serviceregistry.proto.v1.WatchRequest;
@@ -83,7 +86,13 @@ class LocksAndKeysClusterTest {
 
     @Test
     void oneReleaseWakesOneOfAThousandWaiters() throws Exception {
-        long holder = open(nodes, "n1", LONG_TTL);
+        RequestId.Builder ids = RequestId.newBuilder().setClientId("holder");
+        long holder = locks(nodes, "n1")
+                .openSession(session(LONG_TTL).toBuilder()
+                        .setRequestId(ids.setSequence(1))
+                        .build())
+                .getSession()
+                .getId();
         long token = locks(nodes, "n1").acquireLock(acquire("crowd", holder, 0)).getToken();
         var async = LockServiceGrpc.newFutureStub(nodes.channel("n2"));
         List<Long> sessions = new ArrayList<>();
@@ -106,6 +115,7 @@ class LocksAndKeysClusterTest {
 
         locks(nodes, "n3")
                 .releaseLock(ReleaseLockRequest.newBuilder()
+                        .setRequestId(ids.setSequence(2))
                         .setName("crowd")
                         .setSessionId(holder)
                         .build());
@@ -125,6 +135,30 @@ class LocksAndKeysClusterTest {
         await().atMost(PATIENCE)
                 .untilAsserted(
                         () -> assertThat(metric("n2", "registry_long_polls")).isZero());
+    }
+
+    @Test
+    void aLockThatAnotherCallerReleasesHasNoHolderUntilItsSessionWouldHaveExpired() {
+        var n1 = locks(nodes, "n1");
+        long former = open(nodes, "n1", LONG_TTL);
+        long next = open(nodes, "n1", LONG_TTL);
+        n1.acquireLock(acquire("taken/a", former, 0));
+        n1.acquireLock(acquire("taken/b", next, 0));
+
+        n1.releaseLock(ReleaseLockRequest.newBuilder()
+                .setName("taken/a")
+                .setSessionId(former)
+                .build());
+
+        assertThat(n1.acquireLock(acquire("taken/a", next, 0)).getAcquired()).isFalse();
+        assertThat(n1.listLocks(ListLocksRequest.newBuilder()
+                                .setPrefix("taken/")
+                                .build())
+                        .getLocksList())
+                .extracting(HeldLock::getName)
+                .containsExactly("taken/b");
+        assertThat(n1.listSessions(ListSessionsRequest.getDefaultInstance()).getSessionsList())
+                .noneMatch(session -> session.getId() == former);
     }
 
     @Test

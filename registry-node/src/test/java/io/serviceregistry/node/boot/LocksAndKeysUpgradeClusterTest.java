@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.serviceregistry.node.core.common.FeatureLevel;
-import io.serviceregistry.node.protocol.grpc.GrpcErrorDetails;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.proto.v1.AcquireLockRequest;
 import io.serviceregistry.proto.v1.CloseSessionRequest;
@@ -20,19 +19,19 @@ import io.serviceregistry.proto.v1.LockServiceGrpc;
 import io.serviceregistry.proto.v1.OpenSessionRequest;
 import io.serviceregistry.proto.v1.PutKeyRequest;
 import io.serviceregistry.proto.v1.ReadOptions;
+import io.serviceregistry.proto.v1.RequestId;
 import io.serviceregistry.proto.v1.WatchKeysRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests locks and keys through an upgrade from the last feature level without them, a snapshot installation and a rolling restart. */
+/** Tests locks and keys through an upgrade, a snapshot installation and a rolling restart. */
 @LongForm
 class LocksAndKeysUpgradeClusterTest {
     private static final String SETTINGS = """
@@ -48,13 +47,19 @@ class LocksAndKeysUpgradeClusterTest {
     @TempDir
     private Path directory;
 
-    private volatile int levelOfN3 = FeatureLevel.LOCKS - 1;
+    private volatile int levelOfN3 = FeatureLevel.OLDEST_SERVED;
     private InProcessCluster nodes;
+    private long sequence;
 
     @BeforeEach
     void startCluster() throws Exception {
         nodes = new InProcessCluster(3, directory, SETTINGS, id -> new NodeTestHooks() {
             private final int level = id.equals("n3") ? levelOfN3 : FeatureLevel.NEWEST;
+
+            @Override
+            public Duration rollbackPeriod() {
+                return Duration.ZERO;
+            }
 
             @Override
             public int supportedLevel() {
@@ -71,19 +76,17 @@ class LocksAndKeysUpgradeClusterTest {
     }
 
     @Test
-    void areRejectedUntilTheLevelRisesAndThenSurviveSnapshotsAndRestarts() throws Exception {
-        assertRejected(this::open, FeatureLevel.LOCKS);
-        assertRejected(() -> put("early", 1, 0), FeatureLevel.KEY_VALUE);
-
-        upgradeN3(FeatureLevel.LOCKS);
-        long holder = eventuallyGet(this::open);
-        long token = eventuallyGet(() -> acquire(holder));
-        assertThat(token).isPositive();
-        assertRejected(() -> put("early", 1, 0), FeatureLevel.KEY_VALUE);
+    void surviveAnUpgradeSnapshotsAndRestarts() throws Exception {
+        long early = eventuallyGet(this::open);
+        assertThat(eventuallyGet(() -> acquire(early))).isPositive();
+        long waiter = eventuallyGet(this::open);
+        closeSurely(early);
 
         upgradeN3(FeatureLevel.NEWEST);
         nodes.stop("n3");
-        long waiter = eventuallyGet(this::open);
+        long holder = eventuallyGet(this::open);
+        long token = eventuallyGet(() -> acquire(holder));
+        assertThat(token).isPositive();
         assertThat(eventuallyGet(() -> acquire(waiter))).isZero();
         long revision = eventuallyGet(() -> put("app/permanent", 1, 0));
         eventually(() -> put("app/ephemeral", 1, holder));
@@ -98,11 +101,7 @@ class LocksAndKeysUpgradeClusterTest {
         }
         assertOnEveryNode(holder, token, 1, "app/ephemeral", "app/permanent");
 
-        eventually(() -> assertThatThrownBy(() -> {
-                    close(holder);
-                    acquire(holder);
-                })
-                .hasMessageContaining("was closed"));
+        closeSurely(holder);
         long nextToken = eventuallyGet(() -> acquire(waiter));
         assertThat(nextToken).isGreaterThan(token);
         assertOnEveryNode(waiter, nextToken, 0, "app/permanent");
@@ -114,12 +113,12 @@ class LocksAndKeysUpgradeClusterTest {
                 .containsExactly("app/ephemeral");
     }
 
-    private static void assertRejected(ThrowingCallable call, int level) {
-        eventually(() -> assertThatThrownBy(call)
-                .hasMessageContainingAll(
-                        "FAILED_PRECONDITION", "needs feature level " + level, "a member runs an older version")
-                .satisfies(thrown -> assertThat(GrpcErrorDetails.info(thrown).getMetadataMap())
-                        .containsEntry("outcome", "not_applied")));
+    private void closeSurely(long session) {
+        eventually(() -> assertThatThrownBy(() -> {
+                    close(session);
+                    acquire(session);
+                })
+                .hasMessageContaining("was closed"));
     }
 
     private void assertOnEveryNode(long holder, long token, int waiters, String... keys) {
@@ -172,6 +171,7 @@ class LocksAndKeysUpgradeClusterTest {
     private long open() {
         return locks("n1")
                 .openSession(OpenSessionRequest.newBuilder()
+                        .setRequestId(nextId())
                         .setName(LOCK)
                         .setTtlMillis(3_600_000)
                         .build())
@@ -181,8 +181,17 @@ class LocksAndKeysUpgradeClusterTest {
 
     private void close(long session) {
         var unused = locks("n1")
-                .closeSession(
-                        CloseSessionRequest.newBuilder().setSessionId(session).build());
+                .closeSession(CloseSessionRequest.newBuilder()
+                        .setRequestId(nextId())
+                        .setSessionId(session)
+                        .build());
+    }
+
+    private RequestId nextId() {
+        return RequestId.newBuilder()
+                .setClientId("holder")
+                .setSequence(++sequence)
+                .build();
     }
 
     private long acquire(long session) {

@@ -26,6 +26,7 @@ class NodeArgumentsTest {
     @CsvSource({
         "--salvage b, --config is required",
         "--config, --config needs a file",
+        "--config n --export-log -, --export-log cannot use standard input or output",
         "--config n --recover --start, --recover needs a file",
         "--config n --salvage b --restore b, only one command",
         "--config n --config m, given twice",

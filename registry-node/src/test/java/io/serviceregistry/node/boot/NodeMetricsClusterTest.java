@@ -62,11 +62,15 @@ class NodeMetricsClusterTest {
                         .isGreaterThan(before.sum("registry_state_time_seconds"));
                 assertThat(after.sum("registry_raft_apply_lag")).isZero();
                 assertThat(after.sum("registry_agreement_diverged")).isZero();
+                assertThat(after.sum("registry_service_instances", "service_name", "payments", "health", "healthy"))
+                        .isOne();
+                assertThat(after.sum("registry_service_in_use", "service_name", "payments"))
+                        .isOne();
                 assertActivityIsCounted(before, after);
             });
             assertThat(node.scrape().labelValues())
-                    .as("nothing out of the catalog")
-                    .doesNotContain("payments", "p1");
+                    .as("no series for each instance")
+                    .doesNotContain("p1");
         }
     }
 

@@ -83,8 +83,8 @@ public final class PlantedBugMain {
             }
 
             @Override
-            public int supportedLevel() {
-                return FeatureLevel.VOTER_IDENTITY - 1;
+            public boolean identifiesDirectories() {
+                return false;
             }
         },
 
@@ -96,8 +96,8 @@ public final class PlantedBugMain {
             }
 
             @Override
-            public int supportedLevel() {
-                return VOTERS_BY_NODE_ID.supportedLevel();
+            public boolean identifiesDirectories() {
+                return false;
             }
 
             @Override

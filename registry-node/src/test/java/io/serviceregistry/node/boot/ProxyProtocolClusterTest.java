@@ -18,6 +18,8 @@ import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -32,19 +34,29 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which address a node attributes to a caller behind a TCP load balancer. Needs Linux for its further loopback addresses. */
 @EnabledOnOs(OS.LINUX)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ProxyProtocolClusterTest {
     private static final String BALANCER = "127.0.0.2";
     private static final String UNLISTED = "127.0.0.3";
     private static final String HTTP_PROXY = "192.0.2.80";
     private static final String FORGED = "198.51.100.66";
     private static final int MAX_PER_ADDRESS = 20;
+
+    /** A DNS header with the id 7, and a question for the SOA record of "consul". */
+    private static final String SOA_QUERY = "000700000001000000000000" + "06636f6e73756c0000060001";
+
+    /** A version 2 header for UDP from 192.0.2.7:40000 to 192.0.2.100:53. */
+    private static final String UDP_HEADER = "0d0a0d0a000d0a515549540a" + "2112000c" + "c0000207c00002649c400035";
 
     @TempDir
     private static Path directory;
@@ -55,7 +67,7 @@ class ProxyProtocolClusterTest {
 
     @BeforeAll
     static void start() throws Exception {
-        List<Integer> ports = FreePorts.find(2);
+        List<Integer> ports = FreePorts.find(3);
         consulPort = ports.get(0);
         dnsPort = ports.get(1);
         nodes = new InProcessCluster(
@@ -67,14 +79,15 @@ class ProxyProtocolClusterTest {
                 audit: {file: '%s'}
                 limits: {max-connections-per-address: %d}
                 consul: {enabled: true, port: %d}
-                dns: {enabled: true, port: %d}
+                dns: {enabled: true, port: %d, recursors: ["127.0.0.1:%d"]}
                 """.formatted(
                                         BALANCER,
                                         HTTP_PROXY,
                                         directory.resolve("audit"),
                                         MAX_PER_ADDRESS,
                                         consulPort,
-                                        dnsPort));
+                                        dnsPort,
+                                        ports.get(2)));
         await().atMost(Duration.ofMinutes(1)).until(() -> nodes.status("n1").getReady());
     }
 
@@ -102,6 +115,7 @@ class ProxyProtocolClusterTest {
     }
 
     @Test
+    @Order(1) // only the first rejection in a minute is logged
     void aCallerThatIsNotListedCannotChooseItsAddress() throws Exception {
         try (LogCapture log = new LogCapture(ConnectionRejectionCounter.class.getName())) {
             assertThat(registerOverHttp(UNLISTED, header(FORGED), "forged")).isEmpty();
@@ -172,14 +186,45 @@ class ProxyProtocolClusterTest {
 
     @Test
     void dnsOverTcpAcceptsTheHeader() throws Exception {
-        // The length, a header with the id 7, and a question for the SOA record of "consul".
-        byte[] query = HexFormat.of().parseHex("0018" + "000700000001000000000000" + "06636f6e73756c0000060001");
+        byte[] query = HexFormat.of().parseHex("0018" + SOA_QUERY);
         try (Socket connection = connect(BALANCER, dnsPort, header("192.0.2.7"))) {
             connection.getOutputStream().write(query);
             DataInputStream response = new DataInputStream(connection.getInputStream());
 
             assertThat(response.readUnsignedShort()).isPositive();
             assertThat(response.readUnsignedShort()).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void dnsOverUdpHasTheAddressFromTheHeaderOfAListedBalancer() throws Exception {
+        // Only loopback callers may use the recursors, which a response reports with the flag RA.
+        assertThat(dnsOverUdp(BALANCER, SOA_QUERY)).startsWith("00078480");
+        assertThat(dnsOverUdp(BALANCER, UDP_HEADER + SOA_QUERY)).startsWith("00078400");
+    }
+
+    @Test
+    void dnsOverUdpDropsAHeaderThatIsInvalidOrFromAnUnlistedAddress() throws Exception {
+        String other = SOA_QUERY.replaceFirst("0007", "0008");
+        String incomplete = UDP_HEADER.substring(0, 40);
+        String unknownVersion = UDP_HEADER.replace("2112", "3112") + other;
+
+        assertThat(dnsOverUdp(UNLISTED, UDP_HEADER + other, SOA_QUERY)).startsWith("0007");
+        assertThat(dnsOverUdp(BALANCER, incomplete, unknownVersion, UDP_HEADER, SOA_QUERY))
+                .startsWith("0007");
+    }
+
+    /** Sends datagrams, and returns the first response. Both are in hexadecimal digits. */
+    private static String dnsOverUdp(String source, String... datagrams) throws IOException {
+        try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getByName(source))) {
+            socket.setSoTimeout(30_000);
+            for (String datagram : datagrams) {
+                byte[] bytes = HexFormat.of().parseHex(datagram);
+                socket.send(new DatagramPacket(bytes, bytes.length, InetAddress.getLoopbackAddress(), dnsPort));
+            }
+            DatagramPacket response = new DatagramPacket(new byte[512], 512);
+            socket.receive(response);
+            return HexFormat.of().formatHex(response.getData(), 0, response.getLength());
         }
     }
 

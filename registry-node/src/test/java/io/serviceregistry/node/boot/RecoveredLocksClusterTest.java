@@ -56,9 +56,12 @@ class RecoveredLocksClusterTest {
             });
             assertThat(tryLock(east, "default")).isZero();
 
-            LockServiceGrpc.newBlockingStub(east.channel("n1"))
-                    .resumeLocks(
-                            ResumeLocksRequest.newBuilder().setSkipWait(true).build());
+            assertThat(LockServiceGrpc.newBlockingStub(east.channel("n1"))
+                            .resumeLocks(ResumeLocksRequest.newBuilder()
+                                    .setSkipWait(true)
+                                    .build())
+                            .getUnchanged())
+                    .isFalse();
 
             assertThat(tryLock(east, "default")).isGreaterThan(earlierToken);
             assertThatThrownBy(() -> tryLock(east, "jobs")).hasMessageContaining("the home of the namespace jobs");

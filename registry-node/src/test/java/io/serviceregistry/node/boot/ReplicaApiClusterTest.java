@@ -60,6 +60,10 @@ class ReplicaApiClusterTest {
                                 .at("/consumers/0/node_ids"))
                         .hasToString("[\"replica:r1\"]"));
             }
+            eventually(() -> assertThat(new RestNode(nodes.http("r2"))
+                            .get("/v1/top-callers")
+                            .findValuesAsText("operation"))
+                    .contains("Discover"));
             eventually(() -> assertThat(voter.send("GET", "/metrics", "").body())
                     .contains("registry_replica_ready{replica_id=\"replica:r1\"} 1"));
 

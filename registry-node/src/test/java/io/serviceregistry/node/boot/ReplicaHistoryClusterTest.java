@@ -68,7 +68,7 @@ class ReplicaHistoryClusterTest {
         callVoter(request);
 
         nodes.wipe("n1");
-        nodes.start("n1");
+        startChangedVoter();
 
         assertThatThrownBy(() -> callVoter(request)).hasMessageContaining("does not have the state of this cluster");
         assertRejectedUntilRestart("n1 belongs to a new cluster with the same id");
@@ -81,7 +81,7 @@ class ReplicaHistoryClusterTest {
         DataDirectorySalvage.of(nodes.config("n1"), "1").writeTo(backup);
         ClusterRecovery.run(
                 nodes.config("n1"), backup, RestoreOptions.DEFAULT, OldClusterDetector::findEvidence, step -> {});
-        nodes.start("n1");
+        startChangedVoter();
 
         assertRejectedUntilRestart("n1 has the cluster.id test-r");
         assertThat(nodes.status("r1").getHeader().getClusterId()).startsWith("test-r");
@@ -97,7 +97,7 @@ class ReplicaHistoryClusterTest {
 
         nodes.wipe("n1");
         NodeProcessSteps.copy(directory.resolve("copy"), directory.resolve("n1"));
-        nodes.start("n1");
+        startChangedVoter();
 
         assertRejectedUntilRestart("the cluster has returned to an earlier state");
     }
@@ -140,6 +140,13 @@ class ReplicaHistoryClusterTest {
 
         assertThat(node("r1").instances()).containsExactly("first", "second");
         assertThat(node("r1").get("/v1/members").get("members")).hasSize(1);
+    }
+
+    /** Unlike a process, this voter could return between two reports of the replica, with the same term. */
+    private void startChangedVoter() throws Exception {
+        eventually(
+                () -> assertThat(nodes.status("r1").getHeader().getLeaderId()).isEmpty());
+        nodes.start("n1");
     }
 
     private void assertRejectedUntilRestart(String reason) throws Exception {

@@ -113,10 +113,12 @@ final class RoutePermissionTable {
             OPERATE   OVERRULE       NAMED      POST   /v1/overrides:undrain {'group': {'namespace': '$ns', 'service': '$service', 'selector': 'old'}}
             OPERATE   READ           NAMED      POST   SERVICE/traffic {'selector': 'new', 'share_percent': 50}
             OPERATE   OVERRULE       BROAD      PUT    NS/quota {'max_instances': 1000000}
+            ADMIN     OVERRULE       BROAD      DELETE /v1/namespaces/$ns-unused
             OPERATE   OVERRULE       NAMED      PUT    SERVICE/hold {'min_remaining_millis': 60000}
             OPERATE   OVERRULE       NAMED      DELETE SERVICE/hold
             HISTORY   READ           NAMED      GET    SERVICE/history
             OPERATE   LOOK           BROAD      GET    /v1/diagnostics
+            HISTORY   LOOK           BROAD      GET    /v1/top-callers
             HISTORY   LOOK           NAMED      GET    SERVICE/consumers
             LOCK      LOCK           NAMED      POST   NS/sessions {'name': '$service'}
             LOCK      READ           LIST       GET    NS/sessions
@@ -148,6 +150,7 @@ final class RoutePermissionTable {
             NOTHING   LOOK           NONE       GET    /v1/sign-on
             ADMIN     GRANT          BROAD      POST   /v1/grants {'who': 'jwt:ana'}
             ADMIN     READ           BROAD      GET    /v1/grants
+            ADMIN     GRANT          BROAD      POST   /v1/grants:rotate {'who': 'token:root', 'overlapMillis': 0}
             ADMIN     GRANT          BROAD      POST   /v1/grants:revoke {'who': 'jwt:ana'}
             ADMIN     GRANT          BROAD      PUT    /v1/access-mode {'mode': 'CLOSED'}
             ADMIN     READ           BROAD      GET    /v1/missing-rights

@@ -68,7 +68,7 @@ class RoutePermissionsClusterTest {
             for (RoutePermissionTable.Row row : RoutePermissionTable.rows()) {
                 RoutePermissionTable.verifyPermission(row, Team.own(), client, actions::peek);
             }
-            ConsulPermissionTable.verifyAllOperations(true, (token, method, path, body) -> {
+            ConsulPermissionTable.verifyAllOperations((token, method, path, body) -> {
                 HttpResponse<String> response = http.withToken(token).send(method, node, "/_node/host" + path, body);
                 return response.statusCode() + " " + response.body();
             });

@@ -6,9 +6,9 @@ import io.serviceregistry.node.api.operation.DiagnosticOperations;
 import io.serviceregistry.node.boot.RoutePermissionTable.Row;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.value.NodeTlsMode;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
 import io.serviceregistry.node.metrics.MetricHistory;
 import io.serviceregistry.node.metrics.NodeMetrics;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.net.listener.ProtocolServer;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
@@ -60,12 +60,13 @@ class RoutePermissionsTest {
                 node.services,
                 new MetricsRoutes(
                         new DiagnosticOperations(node.admission, CompletableFuture::new),
-                        new MetricsScraper(metrics, node.admission::view, node.clock),
+                        new MetricsScraper(metrics, node.admission::view, service -> true, node.clock),
                         Runnable::run),
                 new MetricHistory(metrics, () -> true, () -> 0, node.clock),
                 NodeTlsMode.OFF,
                 Optional.empty(),
                 Runnable::run,
+                node.readiness::health,
                 Optional::empty));
         NodeConfig config = NodeConfigs.with("eureka: {enabled: true}\nconsul: {enabled: true}");
         for (var protocol : OptionalProtocol.enabledIn(config, OptionalProtocol.OnHttp.class)) {

@@ -15,9 +15,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ScheduledBackupClusterTest {
     @Test
+    void aNodeWithDefaultSettingsTakesABackup(@TempDir Path directory) throws Exception {
+        try (InProcessCluster nodes = new InProcessCluster(1, directory, InProcessCluster.QUICK_STOP)) {
+            eventually(() -> assertThat(directory.resolve("backups")).isDirectoryContaining("glob:**.backup"));
+            assertThat(metric(nodes, "registry_backup_failures_total")).isZero();
+        }
+    }
+
+    @Test
     void aNodeServesWhileItsBackupDirectoryFailsAndBacksUpOnceItWorks(@TempDir Path directory) throws Exception {
         Path backups = Files.writeString(directory.resolve("backups"), "not a directory");
-        String settings = "backup: {dir: '" + backups + "', interval: 1s, keep: 1}\nstop: {drain: 100ms}\n";
+        String settings = "backup: {interval: 1s, keep: 1}\nstop: {drain: 100ms}\n";
         try (InProcessCluster nodes = new InProcessCluster(1, directory, settings)) {
             eventually(() -> assertThat(nodes.status("n1").getReady()).isTrue());
             eventually(() ->

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.internal.port.FreePorts;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.testkit.Shared;
 import io.serviceregistry.proto.v1.StatusResponse;
 import java.time.Duration;
@@ -38,8 +37,7 @@ final class SharedCluster implements AutoCloseable {
     private final InProcessCluster nodes;
 
     SharedCluster() throws Exception {
-        nodes = InProcessCluster.stableLeader(
-                directory.path(), CLUSTER_ID, id -> SETTINGS.formatted(dnsPort(id)), id -> FeatureLevel.NEWEST);
+        nodes = InProcessCluster.stableLeader(directory.path(), CLUSTER_ID, id -> SETTINGS.formatted(dnsPort(id)));
         nodes.startReplica(REPLICA);
         await().atMost(Duration.ofSeconds(60))
                 .untilAsserted(() -> assertThat(allIds().stream().map(nodes::status))

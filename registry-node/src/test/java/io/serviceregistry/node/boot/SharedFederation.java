@@ -64,6 +64,7 @@ public final class SharedFederation implements Shared.Restorable, AutoCloseable 
         consul: {enabled: true, datacenter: east}
         dns: {enabled: true, port: %d}
         xds: {enabled: true}
+        kv: {enabled: false}
         """;
 
     private final TemporaryDirectory directory = TemporaryDirectory.create("shared-federation");
@@ -73,8 +74,7 @@ public final class SharedFederation implements Shared.Restorable, AutoCloseable 
 
     SharedFederation() throws Exception {
         for (String name : List.of(EAST, WEST, NORTH)) {
-            String settings =
-                    COMMON_SETTINGS + (name.equals(EAST) ? EAST_SETTINGS.formatted(dnsPort) : "kv: {enabled: true}\n");
+            String settings = COMMON_SETTINGS + (name.equals(EAST) ? EAST_SETTINGS.formatted(dnsPort) : "");
             clusters.put(
                     name, new InProcessCluster(1, directory.path().resolve(name), settings, name, Optional.empty()));
         }

@@ -81,7 +81,7 @@ class SimpleHttpApiClusterTest {
             assertThat(get(other, "/services?format=addresses").body()).contains("""
                     "billing":["10.0.0.9:3000"]""");
             assertResponse(post(other, "/deregister", body), 200, "Service billing deregistered.");
-            assertResponse(post(one, "/deregister", body), 200, "Service billing deregistered.");
+            assertThat(post(one, "/deregister", body).statusCode()).isEqualTo(404);
             assertThat(post(one, "/register", """
                     {"serviceName":"billing"}""").body()).startsWith("Invalid request data: serviceAddress: absent");
         }

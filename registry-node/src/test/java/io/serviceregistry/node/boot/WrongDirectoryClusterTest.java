@@ -3,7 +3,6 @@ package io.serviceregistry.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.proto.v1.TransferLeadershipRequest;
 import io.serviceregistry.testkit.Unchecked;
@@ -29,7 +28,7 @@ class WrongDirectoryClusterTest {
 
     private InProcessCluster nodes;
     private ClusterHttpClient http;
-    private volatile int level = FeatureLevel.NEWEST;
+    private volatile boolean identifiesDirectories = true;
     private volatile String membership = "auto-replace: true";
 
     @AfterEach
@@ -57,11 +56,11 @@ class WrongDirectoryClusterTest {
     @Test
     @LongForm
     void aDirectoryThatWasReplacedBeforeTheUpgradeIsRefused() throws Exception {
-        level = FeatureLevel.VOTER_IDENTITY - 1;
+        identifiesDirectories = false;
         start();
         replaceN2();
         assertThat(directory.resolve("n1/voters.properties")).content().doesNotContain("directory.n2");
-        level = FeatureLevel.NEWEST;
+        identifiesDirectories = true;
         for (String id : nodes.ids()) {
             nodes.stop(id);
             nodes.start(id);
@@ -100,8 +99,8 @@ class WrongDirectoryClusterTest {
     private void start() throws Exception {
         NodeTestHooks hooks = new NodeTestHooks() {
             @Override
-            public int supportedLevel() {
-                return level;
+            public boolean identifiesDirectories() {
+                return identifiesDirectories;
             }
         };
         nodes = new InProcessCluster(
@@ -112,9 +111,7 @@ class WrongDirectoryClusterTest {
                 InProcessCluster.CLUSTER_ID,
                 Optional.empty());
         http = new ClusterHttpClient(nodes);
-        await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () -> assertThat(nodes.status("n1").getFeatureLevel()).isEqualTo(level));
+        awaitReady("n1");
     }
 
     private void replaceN2() throws IOException {

@@ -51,12 +51,14 @@ import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.CallerIdentity;
+import io.serviceregistry.node.core.state.DeleteNamespace;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.LockAndKeySamples;
 import io.serviceregistry.node.testkit.QuotaSamples;
 import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
+import io.serviceregistry.node.testkit.TokenSamples;
 import io.serviceregistry.node.testkit.TrafficSamples;
 import io.serviceregistry.node.testkit.WeightSamples;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
@@ -108,7 +110,13 @@ class GoldenFormatTest {
             FeatureLevel.REMEMBERED_REPLICAS,
             List.of(new SetReplicaWait(7, 298_000)),
             FeatureLevel.CONFINED_PROBES,
-            List.of(new RegisterInstance(SampleStateImages.confined(), Condition.NONE, 0)),
+            List.of(
+                    new DeregisterInstance(InstanceKey.of("default", "payments", "i-1"), 40_771, "exit code 3", true),
+                    TrafficSamples.HOST_DRAIN,
+                    TokenSamples.ROTATION,
+                    TokenSamples.USES,
+                    new DeleteNamespace("shop", true),
+                    new RegisterInstance(SampleStateImages.confined(), Condition.KEEP_LEASE, 0)),
             FeatureLevel.WEIGHTS,
             Stream.concat(
                             WeightSamples.COMMANDS.stream(),

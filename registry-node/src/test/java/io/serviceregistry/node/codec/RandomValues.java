@@ -1,12 +1,15 @@
 package io.serviceregistry.node.codec;
 
+import io.serviceregistry.node.core.access.RecordTokenUses;
 import io.serviceregistry.node.core.access.RevokeGrant;
+import io.serviceregistry.node.core.access.RotateToken;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.ExclusiveTags;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -93,6 +96,7 @@ import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.quota.SetDataLimit;
 import io.serviceregistry.node.core.quota.SetQuota;
+import io.serviceregistry.node.core.state.DeleteNamespace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -132,7 +136,7 @@ final class RandomValues {
         return new LoggedCommand(
                 request,
                 number(),
-                bareCommand(random.nextInt(37)),
+                bareCommand(random.nextInt(40)),
                 orNull(() -> new CallerIdentity(list(3, this::text), text(), text(), text(), text())));
     }
 
@@ -141,7 +145,7 @@ final class RandomValues {
             case 0 -> register();
             case 1 -> renew();
             case 2 -> update();
-            case 3 -> new DeregisterInstance(key(), number());
+            case 3 -> new DeregisterInstance(key(), number(), text(), random.nextBoolean());
             case 4 -> new ExpireLeases(number(), list(9, () -> new LeaseExpiryCandidate(number(), number())));
             case 5 -> new BeginTerm(number());
             case 6 -> new AdoptSettings(settings());
@@ -202,6 +206,9 @@ final class RandomValues {
                         smallNumber(),
                         new WeightOverride.Share(smallNumber(), smallNumber()));
             case 36 -> new SetReplicaWait(number(), number());
+            case 37 -> new RotateToken(text(), text(), number(), orNull(this::number));
+            case 38 -> new RecordTokenUses(list(4, () -> new RecordTokenUses.Use(text(), text())));
+            case 39 -> new DeleteNamespace(text(), random.nextBoolean());
             default -> throw new IllegalArgumentException("kind: " + kind);
         };
     }
@@ -271,7 +278,8 @@ final class RandomValues {
                 list(3, this::check),
                 number() & Long.MAX_VALUE,
                 random.nextBoolean() ? InstanceSpec.NEVER_REMOVE : number() & Long.MAX_VALUE,
-                origin());
+                origin(),
+                ExclusiveTags.of(list(2, this::text), list(2, this::text)));
     }
 
     InstanceKey key() {
@@ -327,12 +335,15 @@ final class RandomValues {
     }
 
     DeduplicationSession client() {
-        return new DeduplicationSession(text(), number(), number());
+        String id = text();
+        TreeMap<Long, CompletedRequest> outcomes = new TreeMap<>();
+        list(4, () -> request(id)).forEach(stored -> outcomes.put(stored.key().sequence(), stored));
+        return new DeduplicationSession(id, number(), number(), TreePMap.fromSortedMap(outcomes));
     }
 
-    CompletedRequest request() {
+    CompletedRequest request(String clientId) {
         CommandPosition position = new CommandPosition(number(), number(), smallNumber(), number());
-        CompletedRequest.Key key = new CompletedRequest.Key(text(), number());
+        CompletedRequest.Key key = new CompletedRequest.Key(clientId, number());
         return new CompletedRequest(key, number(), new CommandResult(position, outcome()));
     }
 
@@ -343,7 +354,9 @@ final class RandomValues {
     LockImage locks() {
         return new LockImage(
                 number() | 1, // the revision is 0 only if there never was a session
-                table(() -> new LockSession(number(), sessionSpec(), number()), LockSession::id),
+                table(
+                        () -> new LockSession(number(), sessionSpec(), number(), text(), random.nextBoolean()),
+                        LockSession::id),
                 table(
                         () -> new LockClaim(
                                 new LockClaim.Position(name(), number()), number(), text(), number(), number()),
@@ -429,7 +442,7 @@ final class RandomValues {
     CommandOutcome outcome() {
         return switch (random.nextInt(5)) {
             case 0 -> new CommandOutcome.Registered(number());
-            case 1 -> new CommandOutcome.Updated(number());
+            case 1 -> new CommandOutcome.Updated(number(), random.nextBoolean());
             case 2 -> CommandOutcome.DONE;
             case 3 -> new CommandOutcome.Rejected(pick(RejectionReason.values()), number());
             default -> new CommandOutcome.Renewed(list(5, this::number), list(5, this::number), list(5, this::number));

@@ -2,11 +2,13 @@ package io.serviceregistry.node.codec;
 
 import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.access.Grant;
+import io.serviceregistry.node.core.access.TokenSecret;
 import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.ExclusiveTags;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -57,6 +59,7 @@ import io.serviceregistry.node.testkit.WeightSamples;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.pcollections.TreePMap;
@@ -79,9 +82,13 @@ public final class SampleStateImages {
 
     /** Returns a state with one instance and its lease. */
     public static StateImage small() {
+        return withOnly(spec(InstanceKey.of("default", "payments", "i-1"), DeclaredInstanceStatus.UP));
+    }
+
+    /** Returns a state with one instance and its lease. */
+    public static StateImage withOnly(InstanceSpec spec) {
         Contents contents = new Contents(new StateImage.Scalars(
                 3, 99, 1, 1_500, 2, 5_000, 3, 400, ClusterSettings.DEFAULT, FeatureLevel.FIRST, 0, 0));
-        InstanceSpec spec = spec(InstanceKey.of("default", "payments", "i-1"), DeclaredInstanceStatus.UP);
         contents.put(new Instance(spec, 1, 1, 1, 1_000, 1_000, ChangeReason.REGISTERED, 0, Instance.NOT_EXPIRED));
         contents.leases.put(1L, new Lease(1, spec.key(), 15_000, 16_000, 4));
         return contents.image();
@@ -150,19 +157,25 @@ public final class SampleStateImages {
                         featureLevel >= FeatureLevel.RECENT_EVIDENCE
                                 ? new DetectedPartition(zone, 86_399_500)
                                 : DetectedPartition.NONE));
-        contents.clients.put("client-1", new DeduplicationSession("client-1", 2, 86_900_000));
+        TreePMap<Long, CompletedRequest> requests = TreePMap.empty();
         long sequence = 2;
         for (CommandOutcome outcome : outcomes(featureLevel)) {
             CompletedRequest.Key key = new CompletedRequest.Key("client-1", sequence);
             CommandResult result =
                     new CommandResult(new CommandPosition(280 + sequence, 4_600 + sequence, 3, 86_350_000), outcome);
-            contents.requests.put(key, new CompletedRequest(key, 0xFEDCBA9876543210L + sequence, result));
+            requests = requests.plus(sequence, new CompletedRequest(key, 0xFEDCBA9876543210L + sequence, result));
             sequence++;
         }
+        contents.clients.put("client-1", new DeduplicationSession("client-1", 2, 86_900_000, requests));
         contents.replacedLeases.put(9L, new ReplacedLease(9, InstanceKey.of("default", "payments", "i-1")));
         contents.replacedLeases.put(10L, new ReplacedLease(10, InstanceKey.of("default", "gone", "i-1")));
         if (featureLevel >= FeatureLevel.ACCESS_CONTROL) {
             Grant grant = new Grant("token:shop", List.of(AccessRule.EVERYTHING), "why", 90_000_000, "abcd");
+            if (featureLevel >= FeatureLevel.TOKEN_ROTATION) {
+                grant = grant.withSecrets(List.of(
+                        new TokenSecret("abcd", 1_800_000_002_000L, 1_800_000_003_000L, Grant.NEVER),
+                        new TokenSecret("ef01", 1_800_000_000_000L, 1_800_000_001_000L, 86_400_000)));
+            }
             contents.access = new AccessPolicy(true, 9_000, TreePMap.singleton(grant.principal(), grant));
             contents.history = TreePMap.singleton(
                     5L,
@@ -177,7 +190,13 @@ public final class SampleStateImages {
                             "10.0.0.9",
                             "weight 1 to 2",
                             featureLevel >= FeatureLevel.INSTANCE_TRACES
-                                    ? new InstanceTrace("eu-1c", "http://10.0.0.7:80", true, true, 15_000)
+                                    ? new InstanceTrace(
+                                            "eu-1c",
+                                            "http://10.0.0.7:80",
+                                            true,
+                                            true,
+                                            15_000,
+                                            featureLevel >= FeatureLevel.DEREGISTRATION_REASONS)
                                     : InstanceTrace.NONE));
         }
         if (featureLevel >= FeatureLevel.PROBES) {
@@ -194,7 +213,9 @@ public final class SampleStateImages {
             contents.leases.put(39L, new Lease(39, probed().key(), 15_000, 86_410_000, 0));
         }
         if (featureLevel >= FeatureLevel.LOCKS) {
-            contents.locks = LockAndKeySamples.locks();
+            contents.locks = featureLevel >= FeatureLevel.REVOKED_SESSIONS
+                    ? LockAndKeySamples.revokedLocks()
+                    : LockAndKeySamples.locks();
             contents.leases.put(LockAndKeySamples.SESSION_LEASE.id(), LockAndKeySamples.SESSION_LEASE);
         }
         if (featureLevel >= FeatureLevel.KEY_VALUE) {
@@ -247,7 +268,6 @@ public final class SampleStateImages {
         values.list(4, values::expiry).forEach(expiry -> contents.expiries.put(expiry.leaseId(), expiry));
         values.list(4, values::preservedService).forEach(hold -> contents.preserved.put(hold.service(), hold));
         values.list(4, values::client).forEach(client -> contents.clients.put(client.id(), client));
-        values.list(9, values::request).forEach(request -> contents.requests.put(request.key(), request));
         values.list(4, values::replacedLease).forEach(lease -> contents.replacedLeases.put(lease.id(), lease));
         contents.comparison = values.comparison();
         contents.locks = values.locks();
@@ -276,12 +296,16 @@ public final class SampleStateImages {
                 .build();
     }
 
-    /** Returns {@link #probed} with probes that may connect to two addresses only. */
+    /** Returns {@link #probed} with probes that may connect to two addresses only, with a claim and with a withheld tag. */
     static InstanceSpec confined() {
         List<String> addresses = List.of("10.0.0.7", "fd00:0:0:0:0:0:0:7");
-        return probed().withChecks(probed().checks().stream()
-                .map(check -> check.withProbe(check.probe().withConfinement(addresses)))
-                .toList());
+        return probed()
+                .withChecks(probed().checks().stream()
+                        .map(check -> check.withProbe(check.probe().withConfinement(addresses)))
+                        .toList())
+                .toBuilder()
+                .exclusive(ExclusiveTags.of(List.of("primary"), List.of("Primary")))
+                .build();
     }
 
     /** Returns a spec with protocol-specific data and one probe of each kind. */
@@ -313,11 +337,15 @@ public final class SampleStateImages {
         List<CommandOutcome> outcomes = new ArrayList<>();
         outcomes.add(new CommandOutcome.Registered(38));
         outcomes.add(new CommandOutcome.Updated(291));
+        if (featureLevel >= FeatureLevel.UNCHANGED_OUTCOMES) {
+            outcomes.add(new CommandOutcome.Updated(292, true));
+        }
         outcomes.add(CommandOutcome.DONE);
         outcomes.add(new CommandOutcome.Renewed(List.of(14L, 16L), List.of(9L), List.of(3L, 4L)));
         for (RejectionReason reason : RejectionReason.values()) {
             if ((featureLevel < FeatureLevel.WIDE_OVERRIDES && SINCE_WIDE_OVERRIDES.contains(reason))
                     || (featureLevel < FeatureLevel.TRAFFIC_CONTROL && reason == RejectionReason.LAST_HEALTHY_INSTANCE)
+                    || (featureLevel < FeatureLevel.NAMESPACE_DELETION && reason == RejectionReason.NAMESPACE_NOT_FOUND)
                     || (featureLevel < FeatureLevel.FEDERATION
                             && (reason == RejectionReason.INVALID_FIELD
                                     || reason.number() >= RejectionReason.UNKNOWN_CLUSTER.number()))
@@ -350,7 +378,6 @@ public final class SampleStateImages {
         private final TreeMap<Long, RecentLeaseExpiry> expiries = new TreeMap<>();
         private final TreeMap<ServiceKey, SelfPreservationPeriod> preserved = new TreeMap<>();
         private final TreeMap<String, DeduplicationSession> clients = new TreeMap<>();
-        private final TreeMap<CompletedRequest.Key, CompletedRequest> requests = new TreeMap<>();
         private final TreeMap<Long, ReplacedLease> replacedLeases = new TreeMap<>();
         private DigestComparison comparison = DigestComparison.NONE;
         private LockImage locks = LockImage.EMPTY;
@@ -403,6 +430,12 @@ public final class SampleStateImages {
                     scalars.featureLevel() >= FeatureLevel.TRAFFIC_CONTROL
                             ? TreePMap.from(overrides)
                                     .plus(TrafficSamples.GROUP_OVERRIDE.scope(), TrafficSamples.GROUP_OVERRIDE)
+                                    .plusAll(
+                                            scalars.featureLevel() >= FeatureLevel.VACANT_HOSTS
+                                                    ? Map.of(
+                                                            TrafficSamples.HOST_DRAIN.scope(),
+                                                            TrafficSamples.HOST_DRAIN.toOverride(0))
+                                                    : Map.of())
                             : TreePMap.from(overrides),
                     scalars.featureLevel() >= FeatureLevel.TRAFFIC_CONTROL
                             ? sharesAndWeights()
@@ -412,7 +445,6 @@ public final class SampleStateImages {
                     TreePMap.from(expiries),
                     TreePMap.from(preserved),
                     TreePMap.from(clients),
-                    TreePMap.from(requests),
                     comparison,
                     access,
                     history,

@@ -79,7 +79,7 @@ class StateImageCodecTest {
                         .values()
                         .forEach(each -> values.add(each.spec().key())));
         values.addAll(image.overrides().values());
-        values.addAll(image.requests().values());
+        values.addAll(image.requests());
         values.addAll(image.replacedLeases().values());
         values.addAll(image.history().values());
         values.addAll(image.locks().claims().values());
@@ -113,7 +113,6 @@ class StateImageCodecTest {
                     reinserted(image.expiries(), random),
                     reinserted(image.preserved(), random),
                     reinserted(image.clients(), random),
-                    reinserted(image.requests(), random),
                     image.comparison(),
                     image.access(),
                     image.history(),

@@ -10,28 +10,17 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests reading the configuration file: supported encodings, and unreadable files. */
+/** Tests reading the configuration file: its encoding, and unreadable files. */
 class ConfigFileReadingTest {
-    static Stream<Arguments> encodings() {
-        return Stream.of(
-                Arguments.of("\uFEFF", StandardCharsets.UTF_8),
-                Arguments.of("\uFEFF", StandardCharsets.UTF_16LE),
-                Arguments.of("\uFEFF", StandardCharsets.UTF_16BE));
-    }
-
-    @ParameterizedTest
-    @MethodSource("encodings")
-    void readsFilesWithAByteOrderMark(String mark, Charset charset, @TempDir Path directory) throws IOException {
-        String yaml = mark + ("# f\u00fcr Z\u00fcrich\n" + MINIMAL).replace("\n", "\r\n");
-        Path file = Files.writeString(directory.resolve("node.yaml"), yaml, charset);
+    @Test
+    void readsAFileWithAByteOrderMarkAndCrlf(@TempDir Path directory) throws IOException {
+        String yaml = ("\uFEFF# f\u00fcr Z\u00fcrich\n" + MINIMAL).replace("\n", "\r\n");
+        Path file = Files.writeString(directory.resolve("node.yaml"), yaml);
         assertThat(NodeConfigLoader.load(file, Map.of())).isEqualTo(NodeConfigLoader.parse(MINIMAL, Map.of()));
     }
 
@@ -40,10 +29,13 @@ class ConfigFileReadingTest {
         Path file = directory.resolve("node.yaml");
         Files.writeString(file, MINIMAL + "# f\u00fcr Z\u00fcrich", Charset.forName("windows-1252"));
         assertThatThrownBy(() -> NodeConfigLoader.load(file, Map.of()))
-                .hasMessage(file + ": line 8 is not UTF-8 (expected: a file saved as UTF-8)");
-        Files.writeString(file, MINIMAL, StandardCharsets.UTF_16LE);
-        assertThatThrownBy(() -> NodeConfigLoader.load(file, Map.of()))
-                .hasMessage(file + ": line 1 is not UTF-8 (expected: a file saved as UTF-8)");
+                .hasMessage(file + ": line 8 is not UTF-8 (expected: a file saved as UTF-8, not as UTF-16 or Latin-1)");
+        for (String mark : List.of("", "\uFEFF")) {
+            Files.writeString(file, mark + MINIMAL, StandardCharsets.UTF_16LE);
+            assertThatThrownBy(() -> NodeConfigLoader.load(file, Map.of()))
+                    .hasMessage(
+                            file + ": line 1 is not UTF-8 (expected: a file saved as UTF-8, not as UTF-16 or Latin-1)");
+        }
     }
 
     @Test

@@ -7,7 +7,6 @@ import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,7 +22,7 @@ class ConfigFuzzTest {
               id: n1 # this one
               data-dir: /nowhere/n1
             raft: {snapshot-interval: 1h30m, snapshot-size: 64MiB, snapshot-entries: 100_000}
-            dns: {port: 0x35, domain: [a, "b,c"]}
+            dns: {port: 053, domain: [a, "b,c"]}
             tls: {mode: required, cert: n1.pem, key: n1.key, ca: ca.pem}
             """;
 
@@ -38,7 +37,7 @@ class ConfigFuzzTest {
                 getClass(),
                 "a: [\"\\U0001F600\\u00e4\\x41\", !!binary YQ==, !!int 0x1F, !!float 1_0.5e3, 1:30]\n",
                 ConfigException.class,
-                text -> YamlDocument.parse(text, Set.of()));
+                YamlDocument::parse);
     }
 
     @Test

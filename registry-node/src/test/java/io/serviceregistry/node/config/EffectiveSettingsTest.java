@@ -2,10 +2,24 @@ package io.serviceregistry.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.testkit.NodeConfigs;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EffectiveSettingsTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            kv: {}                    | consul: {}                         | true
+            kv: {enabled: false}      | consul: {}                         | false
+            kv: {enabled: ""}         | consul: {bridge: "http://c1:8500"} | false
+            kv: {enabled: true}       | consul: {bridge: "http://c1:8500"} | true
+            """)
+    void theKeyValueStoreIsServedUnlessABridgeForwardsKeys(String kv, String consul, boolean served) {
+        assertThat(NodeConfigs.with(kv + '\n' + consul).kv().enabled()).isEqualTo(served);
+    }
+
     @Test
     void listsTheFileTheEnvironmentAndTheDefaultsWithoutCredentials() {
         String yaml = """

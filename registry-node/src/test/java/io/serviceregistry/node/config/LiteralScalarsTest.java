@@ -4,10 +4,7 @@ import static io.serviceregistry.node.config.ConfigFixtures.MINIMAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.node.config.section.CompatApiConfig;
-import io.serviceregistry.node.config.value.NodeTlsMode;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.serviceregistry.node.datadir.DataDirectory;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -16,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that YAML scalars are read literally, that files of earlier releases still load, and that suspicious values cause a warning. */
+/** Checks that YAML scalars are read literally, and that suspicious values cause a warning. */
 class LiteralScalarsTest {
     @ParameterizedTest
     @ValueSource(strings = {"010", "1.10", "no", "On", "TRUE", "1e3", "0x1F", "2026_01", ".inf", "2026-01-02"})
@@ -34,10 +31,7 @@ class LiteralScalarsTest {
         NodeConfig config = parse(MINIMAL + "dns: {enabled: true, port: 053}\nraft: {snapshot-entries: 0100000}");
         assertThat(config.dns().protocol().port()).isEqualTo(53);
         assertThat(config.raft().snapshotEntries()).isEqualTo(100_000);
-        assertThat(config.warnings())
-                .hasSize(2)
-                .contains(
-                        "dns.port: 053 is read as typed, but earlier releases read it as 43: put the value that you mean in quotes");
+        assertThat(config.warnings()).isEmpty();
     }
 
     @Test
@@ -50,20 +44,27 @@ class LiteralScalarsTest {
                                 """).warnings()).isEmpty();
     }
 
-    @Test
-    void valuesThatAreValidOnlyAsConvertedStillLoad() {
-        NodeConfig config = parse(MINIMAL + "dns: {enabled: 01, port: 0x35}\nstorm: {percent: 0144}\ntls: {mode: no}");
-        assertThat(config.dns().protocol()).isEqualTo(new CompatApiConfig("dns", true, 53, "default"));
-        assertThat(config.storm().percent()).isEqualTo(100);
-        assertThat(config.tls().mode()).isEqualTo(NodeTlsMode.OFF);
-        assertThat(config.warnings())
-                .hasSize(4)
-                .contains("dns.port: 0x35 is read as 53, as in earlier releases: write \"53\", in quotes");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            dns: {enabled: true, port: 0x35} | dns.port: "0x35"
+            dns: {enabled: 01}               | dns.enabled: "01"
+            tls: {mode: no}                  | tls.mode: "no"
+            log: {level: off}                | log.level: "off"
+            """)
+    void aValueThatIsValidOnlyAsConvertedIsRejected(String yaml, String error) {
+        assertThatThrownBy(() -> parse(MINIMAL + yaml)).hasMessageStartingWith(error);
     }
 
-    @Test
-    void aValueThatIsInvalidBothWaysIsReportedLiterally() {
-        assertThatThrownBy(() -> parse(MINIMAL + "log: {level: off}")).hasMessageStartingWith("log.level: \"off\"");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "audit: {file: /var/log/$HOSTNAME.log}",
+                "backup: {dir: '/backups/$(POD_NAME)'}",
+                "backup: {dir: '/backups/{{ node }}'}",
+                "backup: {dir: '/backups/${NODE}'}"
+            })
+    void aVariableInAPathIsRejected(String yaml) {
+        assertThatThrownBy(() -> parse(MINIMAL + yaml)).hasMessageContaining("no shell replaces ~ or a variable");
     }
 
     @ParameterizedTest
@@ -77,7 +78,6 @@ class LiteralScalarsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             audit: {file: on}                                                  | audit.file: on is read as the name of a file
-            audit: {file: /var/log/$HOSTNAME.log}                              | audit.file seems to contain a variable
             consul: {enabled: true, port: 1, bridge: "http://:${SECRET}@c"}    | consul.bridge seems to contain a variable
             consul: {enabled: true, port: 1, namespace: !env NAMESPACE}        | consul.namespace: the YAML tag !env has no effect
             eureka: {peers: ["http://a"]}                                      | set eureka.enabled: true
@@ -93,37 +93,21 @@ class LiteralScalarsTest {
     }
 
     @Test
-    void aDirectoryKeepsTheIdsThatItWasCreatedWith(@TempDir Path directory) throws IOException {
-        String yaml =
-                MINIMAL.replace("local", "1.10").replace("id: n1", "id: 01").replace("data/n1", directory.toString());
-        Path owner = directory.resolve("node.properties");
-        Files.writeString(owner, "format=1\ncluster.id=1.1\nnode.id=1\n");
+    void aDirectoryWithAConvertedIdNamesTheIdToConfigure(@TempDir Path directory) throws Exception {
+        DataDirectory.open(directory, "8", "n1").close();
+        String clusterId = parse(MINIMAL.replace("local", "010")).cluster().id();
 
-        NodeConfig config = parse(yaml);
-        assertThat(config.cluster().id()).isEqualTo("1.1");
-        assertThat(config.self().id()).isEqualTo("1");
-        assertThat(config.warnings())
-                .hasSize(3)
-                .anySatisfy(line -> assertThat(line).contains("cluster.id: 1.10", "write \"1.1\", in quotes"));
-
-        Files.writeString(owner, "format=1\ncluster.id=1.10\nnode.id=01\n");
-        assertThat(parse(yaml).cluster().id()).isEqualTo("1.10");
-        assertThat(parse(yaml).self().id()).isEqualTo("01");
-        assertThat(NodeConfigLoader.parse(
-                                yaml,
-                                Map.of(
-                                        "REGISTRY_CLUSTER_ID", "1.10",
-                                        "REGISTRY_NODE_ID", "1",
-                                        "REGISTRY_CLUSTER_MEMBERS", "1=a:1,a:2,a:3"))
-                        .warnings())
-                .isEmpty();
+        assertThatThrownBy(() -> DataDirectory.open(directory, clusterId, "n1"))
+                .hasMessageEndingWith("belongs to cluster.id '8', not '010'");
     }
 
     @Test
-    void anAmbiguousIdThatTheDirectoryWouldNotRecordMustBeQuoted() {
-        String yaml = MINIMAL.replace("node:", "    - {id: 02, grpc: 'b:1', peer: 'b:2', raft: 'b:3'}\nnode:");
-        assertThatThrownBy(() -> parse(yaml))
-                .hasMessageStartingWith("cluster.members[1].id: 02 is ambiguous (write it in quotes");
+    void theIdOfAnotherMemberAndTheDataDirectoryAreReadLiterally() {
+        NodeConfig config = parse(MINIMAL.replace("data/n1", "010")
+                .replace("node:", "    - {id: 02, grpc: 'b:1', peer: 'b:2', raft: 'b:3'}\nnode:"));
+
+        assertThat(config.cluster().members().get(1).id()).isEqualTo("02");
+        assertThat(config.node().dataDir()).hasFileName("010");
     }
 
     private static NodeConfig parse(String yaml) {

@@ -49,7 +49,9 @@ final class NodeJsonSchema {
             case SIZE -> syntax(schema, "[0-9]+((\\.[0-9]+)? *(k|m|g)i?b?| *b)", "a size such as 512KB or 1GB");
             case FLAG -> {
                 types(syntax(schema, "true|yes|on|1|false|no|off|0", allowed), "boolean", "integer", "string", "null");
-                schema.put("default", Boolean.parseBoolean(setting.defaultValue()));
+                if (!setting.defaultValue().isEmpty()) {
+                    schema.put("default", Boolean.parseBoolean(setting.defaultValue()));
+                }
                 schema.put("minimum", 0).put("maximum", 1);
             }
             case NUMBER, PORT -> {

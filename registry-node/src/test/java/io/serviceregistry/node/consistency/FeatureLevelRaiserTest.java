@@ -14,28 +14,30 @@ import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualConsensus;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests when the leader raises the feature level. The leader is n1, and supports levels up to 3. */
+/** Tests when the leader raises the feature level. The leader is n1, and supports one level more than the lowest that is served. */
 class FeatureLevelRaiserTest {
     private static final int TERM = 4;
+    private static final int FLOOR = FeatureLevel.OLDEST_SERVED;
+    private static final int NEXT = FLOOR + 1;
 
     private final ManualClock clock = new ManualClock();
     private final ManualConsensus consensus = new ManualConsensus("n1", "n1", "n2", "n3");
     private final SortedMap<String, CompletableFuture<FeatureLevelSupport>> requests = new TreeMap<>();
     private final RegistryState state = new RegistryState(StateImage.empty());
     private int replicaLevel = Integer.MAX_VALUE;
-    private final FeatureLevelRaiser raiser = new FeatureLevelRaiser(
-            new FeatureLevelSupport(3, false),
-            consensus,
-            (node, timeout) -> requests(node),
-            level -> replicaLevel,
-            clock);
+    private final List<CompletableFuture<Void>> backups = new ArrayList<>();
+    private final FeatureLevelRaiser raiser = raiser(() -> new FeatureLevelSupport(NEXT, false));
 
     @BeforeEach
     void lead() {
@@ -46,33 +48,27 @@ class FeatureLevelRaiserTest {
     @Test
     void raisesToTheHighestLevelThatEveryVoterSupports() {
         assertThat(due()).isEmpty();
-        respond("n2", 5);
+        respond("n2", NEXT + 2);
         assertThat(due()).isEmpty();
-        respond("n3", 2);
-        assertThat(due()).containsExactly(new RaiseFeatureLevel(TERM, 2));
+        respond("n3", FLOOR);
+        assertThat(due()).containsExactly(new RaiseFeatureLevel(TERM, FLOOR));
     }
 
     @Test
     void raisesNoFurtherThanTheReplicasAllow() {
-        replicaLevel = 2;
+        replicaLevel = FLOOR;
         due();
-        respond("n2", 3);
-        respond("n3", 3);
-        assertThat(due()).containsExactly(new RaiseFeatureLevel(TERM, 2));
-    }
-
-    @Test
-    void doesNotRaiseWhileAVoterSupportsOnlyTheFirstLevel() {
-        due();
-        respond("n2", 3);
-        respond("n3", 1);
-        assertThat(due()).isEmpty();
+        respond("n2", NEXT);
+        respond("n3", NEXT);
+        assertThat(due()).containsExactly(new RaiseFeatureLevel(TERM, FLOOR));
     }
 
     @Test
     void queriesAllVotersAgainIfOneDoesNotRespond() {
+        reachLevel(FLOOR);
+        clock.advance(Duration.ofNanos(FeatureLevelRaiser.MAX_BOOTSTRAP_WAIT_NANOS));
         due();
-        respond("n2", 3);
+        respond("n2", NEXT);
         requests("n3").completeExceptionally(new IllegalStateException("silent"));
         assertThat(due()).isEmpty();
         requests.clear();
@@ -81,16 +77,17 @@ class FeatureLevelRaiserTest {
         clock.advance(Duration.ofNanos(FeatureLevelRaiser.POLL_NANOS));
         due();
         assertThat(requests).containsOnlyKeys("n2", "n3");
-        respond("n2", 3);
-        respond("n3", 3);
-        assertThat(due()).containsExactly(new RaiseFeatureLevel(TERM, 3));
+        respond("n2", NEXT);
+        respond("n3", NEXT);
+        backups.get(0).complete(null);
+        assertThat(due()).containsExactly(new RaiseFeatureLevel(TERM, NEXT));
     }
 
     @Test
     void doesNotRaiseIfTheMembershipChangesDuringARound() {
         due();
-        respond("n2", 3);
-        respond("n3", 3);
+        respond("n2", NEXT);
+        respond("n3", NEXT);
         consensus.startMembershipChange();
         assertThat(due()).isEmpty();
     }
@@ -104,78 +101,145 @@ class FeatureLevelRaiserTest {
 
     @Test
     void sendsNoQueriesAtItsOwnHighestLevel() {
-        reachLevel(3);
+        reachLevel(NEXT);
         assertThat(due()).isEmpty();
         assertThat(requests).isEmpty();
     }
 
-    @Test
-    void aNewClusterDelaysWritesOnlyBrieflyForAnUnresponsiveVoter() {
-        FeatureLevelRaiser newest = newest();
-        newest.dueCommands(view(), 0);
-        assertThat(newest.delaysWrites(view())).isTrue();
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.FIRST + 1, FLOOR - 1})
+    void olderDataRisesToTheLowestServedLevelWithoutTheOtherVoters(int level) {
+        reachLevel(level);
+        replicaLevel = level;
+        consensus.startMembershipChange();
+        FeatureLevelRaiser holding = raiser(() -> new FeatureLevelSupport(NEXT, true));
+        holding.beginTerm(TERM, this::view);
 
-        clock.advance(Duration.ofNanos(FeatureLevelRaiser.MAX_WRITE_DELAY_NANOS));
+        assertThat(holding.runsAlone(view())).isTrue();
+        assertThat(holding.dueCommands(view(), 0)).containsExactly(new RaiseFeatureLevel(TERM, FLOOR));
 
-        assertThat(newest.delaysWrites(view())).isFalse();
+        reachLevel(FLOOR);
+
+        assertThat(holding.runsAlone(view())).isFalse();
+        assertThat(holding.dueCommands(view(), 0)).isEmpty();
     }
 
     @Test
-    void aNewClusterWithAnOlderVoterDelaysNoWrites() {
-        FeatureLevelRaiser newest = newest();
-        newest.dueCommands(view(), 0);
-        respond("n2", FeatureLevel.NEWEST);
-        respond("n3", FeatureLevel.PROBES);
-        newest.dueCommands(view(), 0);
+    void aNewClusterWaitsOnlyBrieflyForASilentVoterAndThenHasEveryFeature() {
+        respond("n2", NEXT);
+        requests("n3").completeExceptionally(new IllegalStateException("silent"));
+        clock.advance(Duration.ofNanos(FeatureLevelRaiser.MAX_BOOTSTRAP_WAIT_NANOS - 1));
+        due();
+        assertThat(due()).isEmpty();
+        assertThat(raiser.runsAlone(view())).isTrue();
 
-        assertThat(newest.delaysWrites(view())).isFalse();
+        clock.advance(Duration.ofNanos(1));
+        due();
+
+        assertThat(due()).containsExactly(new RaiseFeatureLevel(TERM, NEXT));
+    }
+
+    @Test
+    void aNewClusterWithASilentVoterStillRespectsTheOthers() {
+        respond("n2", FLOOR);
+        requests("n3").completeExceptionally(new IllegalStateException("silent"));
+        clock.advance(Duration.ofNanos(FeatureLevelRaiser.MAX_BOOTSTRAP_WAIT_NANOS));
+        due();
+
+        assertThat(due()).containsExactly(new RaiseFeatureLevel(TERM, FLOOR));
+    }
+
+    @Test
+    void aVoterCannotKeepANewClusterBelowTheLowestServedLevel() {
+        due();
+        respond("n2", NEXT);
+        respond("n3", FLOOR - 1);
+
+        assertThat(due()).containsExactly(new RaiseFeatureLevel(TERM, FLOOR));
     }
 
     @Test
     void oneFollowerHoldsTheLevel() {
-        reachLevel(2);
+        reachLevel(FLOOR);
         due();
-        respond("n2", 3);
-        requests("n3").complete(new FeatureLevelSupport(3, true));
+        respond("n2", NEXT);
+        requests("n3").complete(new FeatureLevelSupport(NEXT, true));
         assertThat(due()).isEmpty();
     }
 
     @Test
-    void aLeaderThatHoldsTheLevelSendsNoQueries() {
-        reachLevel(2);
-        FeatureLevelRaiser holding = new FeatureLevelRaiser(
-                new FeatureLevelSupport(3, true),
-                consensus,
-                (node, timeout) -> requests(node),
-                level -> replicaLevel,
-                clock);
+    void anUpgradeIsFinalizedAfterADayAndABackup() {
+        reachLevel(FLOOR);
+        FeatureLevelRaiser holding =
+                raiser(FeatureLevelSupport.holdingFor(FeatureLevelSupport.ROLLBACK_PERIOD, NEXT, clock));
         holding.beginTerm(TERM, this::view);
+        clock.advance(Duration.ofHours(24).minusSeconds(1));
         assertThat(holding.dueCommands(view(), 0)).isEmpty();
         assertThat(requests).isEmpty();
+
+        clock.advance(Duration.ofSeconds(1));
+        holding.dueCommands(view(), 0);
+        respond("n2", NEXT);
+        respond("n3", NEXT);
+        assertThat(holding.dueCommands(view(), 0)).isEmpty();
+        backups.get(0).complete(null);
+
+        assertThat(holding.dueCommands(view(), 0)).containsExactly(new RaiseFeatureLevel(TERM, NEXT));
+    }
+
+    @Test
+    void aFailedBackupPostponesTheFinalization() {
+        startBackup();
+        backups.get(0).completeExceptionally(new IllegalStateException("full"));
+        assertThat(due()).isEmpty();
+
+        clock.advance(Duration.ofNanos(FeatureLevelRaiser.BACKUP_RETRY_NANOS - 1));
+        due();
+        assertThat(backups).hasSize(1);
+        clock.advance(Duration.ofNanos(1));
+        due();
+        backups.get(1).complete(null);
+
+        assertThat(due()).containsExactly(new RaiseFeatureLevel(TERM, NEXT));
+    }
+
+    @Test
+    void doesNotRaiseIfAVoterIsRolledBackDuringTheBackup() {
+        startBackup();
+        requests.remove("n3");
+        respond("n3", FLOOR);
+        backups.get(0).complete(null);
+
+        assertThat(due()).isEmpty();
     }
 
     @Test
     void aNewClusterIsNotHeld() {
         due();
-        respond("n2", 3);
-        requests("n3").complete(new FeatureLevelSupport(3, true));
-        assertThat(due()).containsExactly(new RaiseFeatureLevel(TERM, 3));
+        respond("n2", NEXT);
+        requests("n3").complete(new FeatureLevelSupport(NEXT, true));
+        assertThat(due()).containsExactly(new RaiseFeatureLevel(TERM, NEXT));
     }
 
     private void reachLevel(int level) {
-        state.beginEntry(new LogEntryHeader(TERM, 1, TERM, 0));
+        state.beginEntry(new LogEntryHeader(TERM, state.image().scalars().logIndex() + 1, TERM, 0));
         state.apply(LoggedCommand.internal(new RaiseFeatureLevel(TERM, level)));
     }
 
-    private FeatureLevelRaiser newest() {
-        FeatureLevelRaiser newest = new FeatureLevelRaiser(
-                new FeatureLevelSupport(FeatureLevel.NEWEST, false),
-                consensus,
-                (node, timeout) -> requests(node),
-                level -> replicaLevel,
-                clock);
-        newest.beginTerm(TERM, this::view);
-        return newest;
+    private void startBackup() {
+        reachLevel(FLOOR);
+        due();
+        respond("n2", NEXT);
+        respond("n3", NEXT);
+    }
+
+    private FeatureLevelRaiser raiser(Supplier<FeatureLevelSupport> own) {
+        UpgradeBackup backup = level -> {
+            backups.add(new CompletableFuture<>());
+            return backups.get(backups.size() - 1);
+        };
+        return new FeatureLevelRaiser(
+                own, consensus, (node, timeout) -> requests(node), level -> replicaLevel, backup, clock);
     }
 
     private List<Command> due() {

@@ -32,13 +32,10 @@ class ConsumerTrackerTest {
     private final ConsumerTracker tracker = new ConsumerTracker(clock, MAX_BYTES);
 
     @Test
-    void servicesOnOneHostAreSeparateRowsExceptForAnOlderNode() {
+    void servicesOnOneHostAreSeparateRows() {
         Stream.of("orders", "", "cart").forEach(name -> tracker.recordRead(key("ledger"), named(name), REGISTERED));
 
         assertThat(reportedServices()).containsExactly("", "cart", "orders");
-        assertThat(tracker.report("n1", new ConsumerRange(key("ledger"), "", 2, false))
-                        .consumers())
-                .containsExactly(new ConsumerUsage("anonymous", "a", "grpc", "", "", false, 0, 0, List.of("n1")));
     }
 
     @Test
@@ -60,6 +57,23 @@ class ConsumerTrackerTest {
             tracker.recordRead(key("ledger"), named("x".repeat(250) + i), REGISTERED);
         }
         assertThat(reportedServices()).hasSizeBetween(1, MAX_BYTES / 3 / 500);
+    }
+
+    @Test
+    void aServiceIsInUseWhileItIsWatchedAndForAMinuteAfterARead() {
+        tracker.recordRead(key("ledger"), grpc("a"), REGISTERED);
+        Runnable watch = tracker.recordWatch(List.of(key("cart")), grpc("a"), REGISTERED);
+        tracker.recordRead(key(ConsumerTracker.ALL_SERVICES), grpc("a"), REGISTERED);
+        assertThat(tracker.isInUse(key("ledger"))).isTrue();
+        assertThat(tracker.isInUse(key("Ledger"))).isFalse();
+        assertThat(tracker.isInUse(key("mail"))).isFalse();
+
+        pass(1);
+        assertThat(tracker.isInUse(key("ledger"))).isFalse();
+        assertThat(tracker.isInUse(key("cart"))).isTrue();
+        watch.run();
+        pass(1);
+        assertThat(tracker.isInUse(key("cart"))).isFalse();
     }
 
     @Test

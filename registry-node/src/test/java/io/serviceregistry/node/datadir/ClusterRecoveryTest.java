@@ -9,7 +9,7 @@ import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.lock.LockFence;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -128,21 +128,14 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void aRecoveryThatLackedTheHoldCanBeRepeatedWithIt() throws Exception {
-        Path backup = backupOf("prod");
-        recover("n1", backup);
-        NodeConfig held = config("n1", Map.of("REGISTRY_UPGRADE_AUTO_FINALIZE", "false"));
+    void aBackupOfTheLowestLevelIsRecoveredWithSuspendedLocks() throws Exception {
+        recover("n1", backupOf("prod"));
 
-        assertThatThrownBy(() -> recover(held, backup, Duration.ofMinutes(1)))
-                .hasMessageContaining("cannot wait for earlier lock holders");
-        assertThatThrownBy(() -> recover(held, backup, null)).hasMessageContaining("add --lock-wait 0s");
-        recover(held, backup, Duration.ZERO);
-
-        StateImage stored =
-                LogSalvage.of(directory.resolve("n1/raft"), held.cluster().id()).image();
-        assertThat(stored.featureLevel())
-                .isEqualTo(BackupFile.read(backup).image().featureLevel());
-        assertThat(stored.locks().fence()).isEqualTo(LockFence.NONE);
+        StateImage stored = LogSalvage.of(
+                        directory.resolve("n1/raft"), config("n1").cluster().id())
+                .image();
+        assertThat(stored.featureLevel()).isEqualTo(FeatureLevel.REPEATABLE_RECOVERY);
+        assertThat(stored.locks().fence().blocks("default")).isTrue();
     }
 
     @Test
@@ -172,10 +165,6 @@ class ClusterRecoveryTest {
     }
 
     private NodeConfig config(String node) {
-        return config(node, Map.of());
-    }
-
-    private NodeConfig config(String node, Map<String, String> environment) {
         return NodeConfigLoader.parse("""
                 cluster:
                   id: prod
@@ -183,7 +172,7 @@ class ClusterRecoveryTest {
                     - {id: n1, grpc: "127.0.0.1:1", peer: "127.0.0.1:2", raft: "127.0.0.1:3"}
                     - {id: n2, grpc: "127.0.0.1:4", peer: "127.0.0.1:5", raft: "127.0.0.1:6"}
                 node: {id: %s, data-dir: "%s"}
-                """.formatted(node, directory.resolve(node)), environment);
+                """.formatted(node, directory.resolve(node)), Map.of());
     }
 
     private Path backupOf(String clusterId) throws IOException {

@@ -14,7 +14,7 @@ class BomTest {
         Matcher version = Pattern.compile("<protobuf.version>([^<]+)<").matcher(DeploymentFiles.text("pom.xml"));
         assertThat(version.find()).isTrue();
 
-        assertThat(DeploymentFiles.text("registry-bom/pom.xml"))
+        assertThat(DeploymentFiles.text("registry-client/bom/pom.xml"))
                 .containsIgnoringWhitespaces(
                         "<artifactId>protobuf-java</artifactId><version>" + version.group(1) + "</version>");
     }

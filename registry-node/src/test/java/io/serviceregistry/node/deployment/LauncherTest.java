@@ -24,7 +24,7 @@ class LauncherTest {
         cp -r "$BIN" bin
         mkdir -p lib/node jdk/bin
         touch lib/node/a.jar
-        echo 'JAVA_VERSION="17.0.1"' >jdk/release
+        echo 'JAVA_VERSION="25.0.3"' >jdk/release
         cat >jdk/bin/java <<'JAVA'
         #!/bin/sh
         case $* in
@@ -36,7 +36,7 @@ class LauncherTest {
         ln -s /bin/true jdk/bin/sleep
         """;
 
-    private static final String USES_ARCHIVE = "-XX:SharedArchiveFile=";
+    private static final String USES_ARCHIVE = "-XX:AOTCache=";
     /** A command that starts a node and also waits for its background work, which inherits the pipe as descriptor 3. */
     private static final String START = "bin/registry-node 3>&1 | cat";
 
@@ -80,6 +80,26 @@ class LauncherTest {
         assertThat(flags.lines()).contains(expected.split(" "));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "discover agents, true",
+        "lock nightly -- true, true",
+        "agent --consul, false",
+        "-n shop template in:out, false",
+        "kubernetes, false",
+        "kv watch app/, false"
+    })
+    void registryctlCompilesLateUnlessItKeepsWorking(String arguments, boolean late) throws Exception {
+        String command = run("""
+            cp "$BIN"/../../registry-cli/bin/* bin
+            mkdir lib/registryctl && touch lib/registryctl/a.jar
+            REGISTRY_CLASS_ARCHIVE=off bin/registryctl %s
+            """.formatted(arguments));
+
+        assertThat(command).contains("cli.Main " + arguments);
+        assertThat(command.contains("-XX:CompileThresholdScaling")).isEqualTo(late);
+    }
+
     @Test
     void theFirstStartsCreateOneArchiveForTheNext() throws Exception {
         assertThat(run("for n in 1 2 3; do " + START + " & done; wait")).contains("boot.Main");
@@ -94,7 +114,7 @@ class LauncherTest {
                 "touch -d 2001-01-01 lib/node/a.jar",
                 "touch lib/node/b.jar",
                 "echo >>jdk/bin/java",
-                "truncate -s 3 lib/node-17.jsa"
+                "truncate -s 3 lib/node-25.jsa"
             })
     void aStaleOrTruncatedArchiveIsNotUsedButReplaced(String change) throws Exception {
         run("bin/class-archive; " + change);
@@ -112,10 +132,16 @@ class LauncherTest {
     }
 
     @Test
-    void java25UsesNoMachineCodeFromTheArchive() throws Exception {
-        run("echo 'JAVA_VERSION=\"25.0.3\"' >jdk/release; bin/class-archive");
+    void noMachineCodeFromTheArchiveIsUsed() throws Exception {
+        run("bin/class-archive");
 
-        assertThat(run(START)).contains("-XX:AOTCache=", "-XX:-AOTAdapterCaching");
+        assertThat(run(START)).contains(USES_ARCHIVE, "-XX:-AOTAdapterCaching");
+    }
+
+    @Test
+    void anOlderJavaIsRejectedByName() throws Exception {
+        assertThat(run("echo 'JAVA_VERSION=\"17.0.1\"' >jdk/release; ! bin/registry-node"))
+                .contains("jdk/bin/java is Java 17: install a JRE of release 25 or later");
     }
 
     @Test

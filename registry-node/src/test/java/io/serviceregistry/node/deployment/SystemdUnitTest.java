@@ -7,6 +7,8 @@ import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.fault.ExitCode;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -15,6 +17,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that the systemd units match the programs that they start. */
 class SystemdUnitTest {
@@ -50,18 +55,42 @@ class SystemdUnitTest {
     }
 
     @Test
-    void theDropInCannotPreventAServiceFromStarting() {
-        assertThat(DeploymentFiles.text("cluster-config/systemd/register.conf").lines())
-                .filteredOn(line -> line.matches("\\w+=.*"))
-                .isNotEmpty()
-                .allMatch(line -> line.matches("\\w+=-.*"));
-    }
-
-    @Test
     void aRestartOfTheAgentKeepsItsLeasesAndItsState() {
         assertThat(DeploymentFiles.text("cluster-config/systemd/service-registry-agent.service"))
                 .contains("\nRestartKillSignal=SIGUSR1\n", "\nRuntimeDirectoryPreserve=restart\n")
                 .contains("\nRuntimeDirectory=service-registry-agent\n", "--state-file %t/service-registry-agent/");
+    }
+
+    /** Runs the unit's command with a systemctl that prints the properties of a stopped service. */
+    @ParameterizedTest
+    @CsvSource({
+        "success, 0, 0,",
+        "success, 2, 15,",
+        "exit-code, 1, 143,",
+        "exit-code, 1, 3, 'exit code 3, result exit-code of pay.service'",
+        "core-dump, 3, 11, 'signal SIGSEGV, result core-dump of pay.service'",
+        "watchdog, 0, 0, result watchdog of pay.service"
+    })
+    void theRegistrationOfAUnitReportsItsFailure(
+            String result, int code, int status, String reason, @TempDir Path folder) throws Exception {
+        String registered = DeploymentFiles.text("cluster-config/systemd/registered@.service")
+                .replace("\\\n", " ")
+                .replace("$$", "$")
+                .replace("%i", "pay")
+                .replace("%t", ".");
+        Matcher stop = Pattern.compile("(?m)^ExecStop=-\\+/bin/sh -c '(.*)'$").matcher(registered);
+        assertThat(stop.find()).isTrue();
+        assertThat(registered).contains(" --crash-file ./registered-pay.crash ");
+        String properties = "Result=" + result + " ExecMainCode=" + code + " ExecMainStatus=" + status;
+        String systemctl = "systemctl() { echo " + properties + "; }; ";
+
+        Process shell = new ProcessBuilder("sh", "-c", systemctl + stop.group(1))
+                .directory(folder.toFile())
+                .start();
+
+        assertThat(shell.waitFor()).isZero();
+        Path file = folder.resolve("registered-pay.crash");
+        assertThat(Files.exists(file) ? Files.readString(file).strip() : null).isEqualTo(reason);
     }
 
     /** One example file serves all Java releases, so its options must work on the current JVM. */

@@ -2,8 +2,6 @@ package io.serviceregistry.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualConsensus;
@@ -30,13 +28,6 @@ class DataLimitProposerTest {
     }
 
     @Test
-    void proposesNothingBelowItsFeatureLevel() {
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.QUOTAS - 1));
-
-        assertThat(proposer.dueCommands(view(), 0)).isEmpty();
-    }
-
-    @Test
     void followsTheSmallestVoterInBothDirections() {
         assertThat(limitAfterPoll()).isEqualTo(200);
         responding.putAll(Map.of("n2", 100L, "n3", 150L));
@@ -60,7 +51,6 @@ class DataLimitProposerTest {
     }
 
     private long limitAfterPoll() {
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.QUOTAS));
         clock.advance(Duration.ofNanos(DataLimitProposer.POLL_NANOS));
         proposer.dueCommands(view(), 0).forEach(registry::apply);
         return registry.image().quotas().maxBytes();

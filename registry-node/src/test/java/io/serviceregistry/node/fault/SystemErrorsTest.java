@@ -14,7 +14,10 @@ import java.net.BindException;
 import java.net.ConnectException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.net.ServerSocket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
@@ -42,6 +45,22 @@ class SystemErrorsTest {
                     .containsExactly("busy");
             assertThat(kinds(catchIOException(() -> new DatagramSocket(udp.getLocalSocketAddress()).close())))
                     .containsExactly("busy");
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void distinguishesARejectionByThisHostFromAMissingRouteAndFromAnErrorOfTheNetwork() {
+        IOException noRoute = catchIOException(() ->
+                SocketChannel.open(new InetSocketAddress("127.255.255.255", 1)).close());
+        assertThat(SystemErrors.isConnectionRejectedLocally(noRoute)).isFalse();
+
+        // Causing these errors needs privileges, so they take the stack trace of the real error above.
+        for (IOException error : List.of(new NoRouteToHostException("EHOSTUNREACH"), new SocketException("EPERM"))) {
+            assertThat(SystemErrors.isConnectionRejectedLocally(error)).isFalse();
+            error.setStackTrace(noRoute.getStackTrace());
+            assertThat(SystemErrors.isConnectionRejectedLocally(new IOException(error)))
+                    .isTrue();
         }
     }
 

@@ -11,8 +11,6 @@ import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;
@@ -102,7 +100,6 @@ class HealthCheckIndexTest {
     }
 
     private void registerProbed(String path) {
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.PROBES));
         registry.register(path);
         registry.apply(Fixtures.updateChecks(
                 path, new HealthCheck("port", CheckStatus.CRITICAL, "", HealthCheckFixtures.PROBE, 0, 0)));

@@ -39,14 +39,14 @@ class CriticalInstanceRemoverTest {
     private static final long TICK_MILLIS = 500;
     private static final String I0 = "shop/a-0";
 
-    private final StateMachineDriver registry = StateMachineDriver.started(
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(
+            FeatureLevel.PROBES,
             new ClusterSettings(GRACE_MILLIS, 600_000, 1_000, 1_000, 1_000, 50, 3, MAX_HOLD_MILLIS));
     private final CriticalInstanceRemover remover = new CriticalInstanceRemover();
     private int viewReads;
 
     @BeforeEach
     void lead() {
-        apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.PROBES));
         beginTerm();
     }
 

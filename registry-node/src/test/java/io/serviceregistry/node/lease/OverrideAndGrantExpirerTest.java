@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
+import io.serviceregistry.node.core.catalog.InstanceGroup;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.command.Barrier;
+import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.common.ClusterSettings;
@@ -26,6 +29,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class OverrideAndGrantExpirerTest {
+    private static final SetOverride HOST_DRAIN = new SetOverride(
+            InstanceGroup.first("*", "", "10.0.0.7"),
+            DeclaredInstanceStatus.DRAINING,
+            "",
+            "",
+            0,
+            List.of(),
+            false,
+            3_000);
+
     private final ManualReplicator log = new ManualReplicator();
     private final OverrideAndGrantExpirer expirer = new OverrideAndGrantExpirer();
 
@@ -44,6 +57,45 @@ class OverrideAndGrantExpirerTest {
         log.apply(1_800, new EndDue(1));
         assertThat(log.views().current().image().overrides()).isEmpty();
         assertThat(expirer.dueCommands(log.views().current(), 3_400)).isEmpty();
+    }
+
+    @Test
+    void countsTheLifetimeOfAHostsOverrideFromWhenItsLastInstanceLeft() {
+        Command register = Fixtures.register(Fixtures.atEndpoint("http://10.0.0.7:80", Fixtures.spec("pay/i-1")));
+        log.apply(0, new RaiseFeatureLevel(1, FeatureLevel.NEWEST), register, HOST_DRAIN);
+        expirer.beginTerm(1, log.views()::current);
+
+        assertThat(isOverriddenAfterPolls(1, 10))
+                .as("while the instance is registered")
+                .isTrue();
+        log.apply(10_000, Fixtures.deregister("pay/i-1", 0));
+        assertThat(isOverriddenAfterPolls(11, 13)).as("during a reboot").isTrue();
+        log.apply(13_000, register);
+        assertThat(isOverriddenAfterPolls(14, 20))
+                .as("after the instance has returned")
+                .isTrue();
+        log.apply(20_000, Fixtures.deregister("pay/i-1", 0));
+        assertThat(isOverriddenAfterPolls(21, 23)).isTrue();
+        assertThat(isOverriddenAfterPolls(24, 24)).isFalse();
+    }
+
+    @Test
+    void countsItFromTheStartBeforeTheUpgradeIsFinalized() {
+        SetOverride fixed = HOST_DRAIN.forLevel(FeatureLevel.VACANT_HOSTS - 1);
+
+        assertThat(fixed.requiredLevel()).isLessThan(FeatureLevel.VACANT_HOSTS);
+        assertThat(fixed.toOverride(500).expiresAtMillis()).isEqualTo(3_500);
+    }
+
+    /** Polls once in each of these seconds, and applies what is due. */
+    private boolean isOverriddenAfterPolls(int fromSecond, int toSecond) {
+        for (long now = fromSecond * 1_000L; now <= toSecond * 1_000L; now += 1_000) {
+            log.apply(now, new Barrier());
+            for (Command due : expirer.dueCommands(log.views().current(), now)) {
+                log.apply(now, due);
+            }
+        }
+        return !log.views().current().image().overrides().isEmpty();
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.DrainRequest;
 import io.serviceregistry.proto.v1.EffectiveStatus;
 import io.serviceregistry.proto.v1.Instance;
+import io.serviceregistry.proto.v1.InstanceFilter;
 import io.serviceregistry.proto.v1.InstanceGroup;
 import io.serviceregistry.proto.v1.QuotaServiceGrpc;
 import io.serviceregistry.proto.v1.RegisterRequest;
@@ -51,13 +52,16 @@ class ZoneReplacementClusterTest {
                     channel -> RegistrationServiceGrpc.newBlockingStub(channel).renew(green));
 
             await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(offered(address))
+                    .untilAsserted(() -> assertThat(discover(
+                                    address,
+                                    DiscoverRequest.newBuilder().setFilter(InstanceFilter.INSTANCE_FILTER_ALL)))
                             .filteredOn(Instance::getHeld)
                             .hasSize(6));
-            assertThat(offered(address)).filteredOn(each -> !each.getHeld()).hasSize(4);
+            assertThat(offered(address)).hasSize(4).noneMatch(Instance::getHeld);
             assertThat(offered(address, "green"))
                     .as("for a caller in the lost zone")
-                    .anyMatch(each -> !each.getHeld());
+                    .hasSize(4)
+                    .noneMatch(Instance::getHeld);
             assertThatThrownBy(() -> drainIfAvailable(address, "blue"))
                     .isInstanceOfSatisfying(
                             StatusRuntimeException.class,
@@ -111,10 +115,11 @@ class ZoneReplacementClusterTest {
     }
 
     private static List<Instance> offered(String address, String preferredZone) {
-        DiscoverRequest request = DiscoverRequest.newBuilder()
-                .setService("web")
-                .setPreferredZone(preferredZone)
-                .build();
+        return discover(address, DiscoverRequest.newBuilder().setPreferredZone(preferredZone));
+    }
+
+    private static List<Instance> discover(String address, DiscoverRequest.Builder query) {
+        DiscoverRequest request = query.setService("web").build();
         return call(
                         address,
                         channel -> DiscoveryServiceGrpc.newBlockingStub(channel).discover(request))

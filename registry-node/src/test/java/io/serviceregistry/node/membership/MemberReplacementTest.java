@@ -1,11 +1,10 @@
 package io.serviceregistry.node.membership;
 
+import static io.serviceregistry.node.testkit.ErrorConditions.errorCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.node.api.error.NoSuchMemberException;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
-import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.core.quota.SetDataLimit;
 import io.serviceregistry.node.membership.DiskReplacementClient.Pending;
 import io.serviceregistry.node.membership.DiskReplacementClient.Request;
@@ -60,7 +59,6 @@ class MemberReplacementTest {
     @Test
     void aNodeThatAllowsLessThanTheDataIsRejectedUnlessAVoterDoesToo() {
         StateMachineDriver registry = cluster.registry;
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.QUOTAS));
         registry.apply(new SetDataLimit(registry.term(), 1 << 20));
         registry.registerMany("a", 100, 15_000, 0);
         cluster.wipe("n3");
@@ -74,7 +72,7 @@ class MemberReplacementTest {
 
     @Test
     void anUnknownNodeIsNotFound() {
-        assertThatThrownBy(cluster.leader("n1").replace("n9")::join).hasCauseInstanceOf(NoSuchMemberException.class);
+        assertThatThrownBy(cluster.leader("n1").replace("n9")::join).cause().has(errorCode(ErrorCode.MEMBER_NOT_FOUND));
     }
 
     @Test

@@ -105,15 +105,17 @@ final class SimulatedMembers implements ConsensusControl, MembershipClient, Peer
             @Override
             public void save(Collection<AddressBookEntry> entries) {}
         });
+        ManualConsensus consensus = new ManualConsensus(id, ids.toArray(String[]::new)).becomeLeader(TERM);
         return new MembershipChanger(
                 new RaftTopology(configured, this::members),
-                new ManualConsensus(id, ids.toArray(String[]::new)).becomeLeader(TERM),
+                consensus,
                 this,
                 this,
                 node(id),
                 addresses -> this,
                 book,
-                new ViewPublisher(new CatalogView(registry.image()), Runnable::run));
+                new ViewPublisher(new CatalogView(registry.image()), Runnable::run),
+                consensus::commitIndex);
     }
 
     @Override

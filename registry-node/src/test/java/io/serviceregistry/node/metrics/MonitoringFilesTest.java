@@ -18,6 +18,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the Prometheus and Grafana files are valid and refer only to existing metrics. */
 class MonitoringFilesTest {
@@ -48,17 +51,19 @@ class MonitoringFilesTest {
         }
     }
 
-    @Test
-    void theDashboardUsesOnlyExistingMetrics() throws IOException {
-        List<String> expressions = texts(dashboard().findValues("expr"));
-        assertThat(expressions).hasSizeGreaterThan(30);
+    @ParameterizedTest
+    @CsvSource({"registry.json, 30", "services.json, 3"})
+    void aDashboardUsesOnlyExistingMetrics(String file, int fewerQueries) throws IOException {
+        List<String> expressions = texts(dashboard(file).findValues("expr"));
+        assertThat(expressions).hasSizeGreaterThan(fewerQueries);
         assertThat(names(expressions)).isSubsetOf(exposed());
     }
 
     @Test
     void everyMetricIsInTheDashboardOrAnAlert() throws IOException {
         Set<String> shown = names(Stream.concat(
-                        texts(dashboard().findValues("expr")).stream(), texts(alerts().findValues("expr")).stream())
+                        texts(dashboard("registry.json").findValues("expr")).stream(),
+                        texts(alerts().findValues("expr")).stream())
                 .toList());
         Set<MetricDefinition> hidden = new HashSet<>(Set.of(MetricDefinition.values()));
         hidden.removeIf(metric -> shown.stream().anyMatch(name -> name.startsWith(metric.exposedName())));
@@ -72,11 +77,12 @@ class MonitoringFilesTest {
                         MetricDefinition.SNAPSHOT_DURATION);
     }
 
-    @Test
-    void panelsHaveUniqueIdsAndDoNotOverlap() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"registry.json", "services.json"})
+    void panelsHaveUniqueIdsAndDoNotOverlap(String file) throws IOException {
         Set<Integer> ids = new HashSet<>();
         Set<List<Integer>> cells = new HashSet<>();
-        for (JsonNode panel : dashboard().get("panels")) {
+        for (JsonNode panel : dashboard(file).get("panels")) {
             assertThat(ids.add(panel.get("id").asInt())).isTrue();
             JsonNode position = panel.get("gridPos");
             for (int x = 0; x < position.get("w").asInt(); x++) {
@@ -91,12 +97,13 @@ class MonitoringFilesTest {
         }
     }
 
-    @Test
-    void panelsUseTheProvisionedDataSource() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"registry.json", "services.json"})
+    void panelsUseTheProvisionedDataSource(String file) throws IOException {
         JsonNode provided =
                 yaml(GRAFANA.resolve("provisioning/datasources/prometheus.yml")).at("/datasources/0");
         assertThat(provided.get("url").asText()).isEqualTo("http://prometheus:9090");
-        assertThat(texts(dashboard().findValues("datasource").stream()
+        assertThat(texts(dashboard(file).findValues("datasource").stream()
                         .map(source -> source.get("uid"))
                         .toList()))
                 .isNotEmpty()
@@ -121,8 +128,8 @@ class MonitoringFilesTest {
         return yaml(PROMETHEUS.resolve("alerts.yml"));
     }
 
-    private static JsonNode dashboard() throws IOException {
-        return new ObjectMapper().readTree(GRAFANA.resolve("registry.json").toFile());
+    private static JsonNode dashboard(String file) throws IOException {
+        return new ObjectMapper().readTree(GRAFANA.resolve(file).toFile());
     }
 
     private static JsonNode yaml(Path file) throws IOException {
@@ -148,8 +155,8 @@ class MonitoringFilesTest {
 
     /** Returns every metric name that Prometheus can have for a node, including JVM and process metrics. */
     private static Set<String> exposed() {
-        // Prometheus adds "up" itself, and the GC metric exists only after the first collection.
-        List<String> names = new ArrayList<>(List.of("up", "jvm_gc_pause_seconds_sum"));
+        // Prometheus adds "up" and "ALERTS" itself, and the GC metric exists only after the first collection.
+        List<String> names = new ArrayList<>(List.of("up", "ALERTS", "jvm_gc_pause_seconds_sum"));
         for (MetricDefinition metric : MetricDefinition.values()) {
             if (metric.kind() == MetricDefinition.Kind.TIMER) {
                 Stream.of("_bucket", "_count", "_sum").forEach(end -> names.add(metric.exposedName() + end));

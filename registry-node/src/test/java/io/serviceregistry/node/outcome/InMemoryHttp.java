@@ -42,7 +42,7 @@ final class InMemoryHttp {
         Stream.of(routes).forEach(each -> each.addTo(server));
         server.build().serviceConfigs().stream()
                 .filter(each -> each.route().methods().contains(HttpMethod.GET))
-                .forEach(each -> handlers.putIfAbsent(each.route().patternString(), each.service()));
+                .forEach(each -> handlers.putIfAbsent(shapeOf(each.route().patternString()), each.service()));
     }
 
     /** Returns the response of the route with the given pattern, or an empty array for the status 404. */
@@ -57,8 +57,9 @@ final class InMemoryHttp {
         try (MemoryReservation memory = node.reserve();
                 var current = context.push()) {
             context.setAttr(RESERVATION, memory);
-            AggregatedHttpResponse response = node.await(
-                    handlers.get(pattern).serve(withNewLog(context), request).aggregate());
+            AggregatedHttpResponse response = node.await(handlers.get(shapeOf(pattern))
+                    .serve(withNewLog(context), request)
+                    .aggregate());
             return switch (response.status().code()) {
                 case 200 -> JSON.readTree(response.content().array());
                 case 404 -> JSON.createArrayNode();
@@ -67,6 +68,11 @@ final class InMemoryHttp {
         } catch (Exception e) {
             throw new AssertionError(url, e);
         }
+    }
+
+    /** Returns a pattern without the names of its variables. */
+    private static String shapeOf(String pattern) {
+        return pattern.replaceAll("/:\\w+", "/:");
     }
 
     /** Handlers add callbacks to the request log, which would accumulate in a reused context. */

@@ -6,25 +6,36 @@ import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.FixedConsensusView;
 import io.serviceregistry.node.api.federation.FederationOperations;
-import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.ApiCommandSubmitter;
 import io.serviceregistry.node.api.operation.AuthorizedCatalogReader;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
+import io.serviceregistry.node.api.operation.GrantOperations;
 import io.serviceregistry.node.api.operation.KeyValueOperations;
 import io.serviceregistry.node.api.operation.LocalCatalogSource;
+import io.serviceregistry.node.api.operation.MembershipOperations;
+import io.serviceregistry.node.api.operation.NamespaceDeleter;
+import io.serviceregistry.node.api.operation.NamespaceLister;
+import io.serviceregistry.node.api.operation.OverrideOperations;
+import io.serviceregistry.node.api.operation.QuotaOperations;
+import io.serviceregistry.node.api.operation.RecentChangesReader;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.operation.ServiceHistoryReader;
+import io.serviceregistry.node.api.operation.StatusOperations;
+import io.serviceregistry.node.api.operation.StatusOverrideLister;
+import io.serviceregistry.node.api.operation.TrafficExplainer;
 import io.serviceregistry.node.api.operation.TrafficOperations;
 import io.serviceregistry.node.api.operation.WatchOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.RequestIdGenerator;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
 import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.net.limits.ClientBacklog;
 import io.serviceregistry.node.net.limits.MemoryReservation;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.protocol.common.ApiMethodInvoker;
 import io.serviceregistry.node.protocol.common.ProtocolContext;
 import io.serviceregistry.node.protocol.grpc.InProcessGrpcInvoker;
@@ -41,6 +52,7 @@ import io.serviceregistry.node.watch.WatchHub;
 import io.serviceregistry.node.watch.WatchLimits;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.SplittableRandom;
@@ -57,7 +69,7 @@ final class InMemoryNode {
     final ManualScheduler thread;
     final MirrorSet mirrors;
     final ProtocolContext context;
-    private final ApiMethodInvoker grpc;
+    final ApiMethodInvoker grpc;
 
     InMemoryNode(InMemoryLeader leader, ManualClock clock) {
         this.clock = clock;
@@ -129,35 +141,32 @@ final class InMemoryNode {
         var reads = new ConsistentViewProvider(barrier, leader.views, () -> OptionalLong.of(0), thread);
         var discovery = new DiscoveryOperations(CLUSTER_ID, new LocalCatalogSource(reads, admission, leader.feed, hub));
         var watches = new WatchOperations(CLUSTER_ID, reads, admission, hub);
-        var administration = new AdminOperations(
-                CONFIG.cluster(), consensus, null, null, null, null, null, writes, admission, thread, thread);
-        var traffic = new TrafficOperations(reads, admission, writes, thread);
+        var authorized = new AuthorizedCatalogReader(reads, admission);
+        var headers = new ResponseHeaderMapper(CONFIG.cluster(), consensus, admission::foundingId);
         var keys = new KeyValueOperations(CLUSTER_ID, false, writes, null);
-        var federation = new FederationOperations(
-                CLUSTER_ID,
-                CLUSTER_ID,
-                discovery,
-                watches,
-                new AuthorizedCatalogReader(reads, admission),
-                hub,
-                mirrors,
-                clock);
+        var federation =
+                new FederationOperations(CLUSTER_ID, CLUSTER_ID, discovery, watches, authorized, hub, mirrors, clock);
         return new ApiOperations(
                 new RegistrationOperations(writes, null, admission, AuthFixtures::unknownHost),
                 discovery,
                 watches,
                 null,
-                administration,
+                new StatusOperations(CONFIG.cluster(), consensus, null, null, null, admission, headers, thread),
+                new MembershipOperations(CONFIG.cluster(), null, null, admission, headers, thread),
+                new OverrideOperations(authorized, writes, headers, thread),
+                new StatusOverrideLister(CLUSTER_ID, authorized, headers),
+                new TrafficOperations(authorized, writes, headers, thread),
                 null,
-                traffic,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
+                new NamespaceLister(CLUSTER_ID, authorized, headers),
+                new NamespaceDeleter(authorized, writes, headers, thread),
+                new QuotaOperations(CLUSTER_ID, authorized, writes, headers),
+                new RecentChangesReader(CLUSTER_ID, authorized, headers, hub.history()),
+                new GrantOperations(CLUSTER_ID, null, Optional.empty(), authorized, writes, headers),
+                new ServiceHistoryReader(CLUSTER_ID, authorized, headers, thread, clock),
+                new TrafficExplainer(authorized, headers, thread),
                 null,
                 keys,
+                null,
                 null,
                 federation);
     }

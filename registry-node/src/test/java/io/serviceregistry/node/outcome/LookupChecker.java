@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Compares the instances that callers are offered with the processes that are really alive. */
 final class LookupChecker {
@@ -55,14 +56,59 @@ final class LookupChecker {
             return;
         }
         expectAny(OutcomeProperty.LOOKUP_OFFERS_A_LIVE_INSTANCE, lookups, usable);
+        expectNoExpired(lookups);
         checkShare(service, usable, intent);
-        List<SimProcess> offered =
-                lookups.get("gRPC").stream().map(fleet.started::get).toList();
-        Predicate<Predicate<SimProcess>> onlyExpired =
-                group -> offered.stream().anyMatch(group) && usable.stream().noneMatch(group);
-        report.note(Situation.DEAD_INSTANCES_ARE_OFFERED, onlyExpired.test(each -> !each.running));
+        List<SimProcess> retained = callers.held(service).stream()
+                .map(fleet.started::get)
+                .filter(intent::allows)
+                .toList();
+        report.note(Situation.FEW_LIVE_INSTANCES_AMONG_MANY_RETAINED, retained.size() > 3 * usable.size());
         report.note(
-                Situation.FULL_SHARE_HAS_ONLY_EXPIRED_INSTANCES, onlyExpired.test(each -> intent.hasShare(each, 100)));
+                Situation.FULL_SHARE_HAS_ONLY_EXPIRED_INSTANCES,
+                retained.stream().anyMatch(each -> intent.hasShare(each, 100))
+                        && usable.stream().noneMatch(each -> intent.hasShare(each, 100)));
+    }
+
+    /** Checks the lookups that ask for one version. {@code anywhere} is the result without that filter. */
+    void checkFiltered(String service, List<String> anywhere, OperatorIntent intent) {
+        Map<String, List<String>> lookups = callers.lookUpVersion();
+        Predicate<SimProcess> matches = each -> each.version.equals(SimCallers.VERSION);
+        checkExclusions(lookups, intent);
+        if (!fleet.isSettled()) {
+            return;
+        }
+        // A share of 100 % for another version drains this one, for all callers.
+        List<SimProcess> usable = intent.usable(fleet, service).stream()
+                .filter(matches.and(each -> anywhere.contains(each.address)))
+                .toList();
+        if (!usable.isEmpty()) {
+            expectAny(OutcomeProperty.LOOKUP_OFFERS_A_LIVE_INSTANCE, lookups, usable);
+            expectNoExpired(lookups);
+            return;
+        }
+        // A live instance of another version must not take the retained ones away from these callers.
+        List<SimProcess> retained = callers.held(service).stream()
+                .map(fleet.started::get)
+                .filter(matches.and(intent::allows))
+                .toList();
+        expectAny(OutcomeProperty.PARTITION_EMPTIES_NO_SERVICE, lookups, retained);
+        report.note(
+                Situation.FILTER_MATCHES_ONLY_RETAINED_INSTANCES,
+                !retained.isEmpty() && anywhere.stream().map(fleet.started::get).anyMatch(SimProcess::isRenewing));
+    }
+
+    /** Checks that every flag and count calls exactly the offered instances healthy. */
+    void checkHealthy(List<String> offered) {
+        callers.flaggedHealthy()
+                .forEach((reader, healthy) -> report.check(
+                        OutcomeProperty.HEALTHY_MEANS_OFFERED,
+                        healthy.equals(offered),
+                        () -> reader + " calls " + healthy + " healthy, but a lookup offers " + offered));
+        int count = callers.countedHealthy();
+        report.check(
+                OutcomeProperty.HEALTHY_MEANS_OFFERED,
+                count == offered.size(),
+                () -> "the list of services counts " + count + " as healthy, but a lookup offers " + offered);
     }
 
     /** Checks the lookups that prefer the callers' zone. {@code anywhere} is the result without that preference. */
@@ -77,6 +123,9 @@ final class LookupChecker {
         Predicate<SimProcess> near = each -> each.zone.equals(SimCallers.ZONE);
         List<SimProcess> best = live.isEmpty() ? offered : live;
         expectAny(OutcomeProperty.ZONE_PREFERENCE_OFFERS_A_LIVE_INSTANCE, lookups, best);
+        if (!live.isEmpty()) {
+            expectNoExpired(lookups);
+        }
         if (best.stream().anyMatch(near)) {
             expectOnly(
                     OutcomeProperty.CALLS_STAY_NEAR_IF_POSSIBLE,
@@ -85,7 +134,10 @@ final class LookupChecker {
         } else {
             report.note(
                     Situation.PREFERRED_ZONE_HAS_ONLY_EXPIRED_INSTANCES,
-                    offered.stream().anyMatch(near));
+                    !live.isEmpty()
+                            && callers.held(live.get(0).service).stream()
+                                    .map(fleet.started::get)
+                                    .anyMatch(near));
         }
     }
 
@@ -107,6 +159,9 @@ final class LookupChecker {
             lookups.put("gRPC with a minimum", callers.lookUpWithFailover(4));
         }
         expectAny(OutcomeProperty.FAILOVER_OFFERS_A_LIVE_INSTANCE, lookups, usable);
+        if (!usable.isEmpty() && links.stream().noneMatch(link -> link.cut)) {
+            expectNoExpired(lookups);
+        }
         if (!usable.isEmpty() && !fleet.started.containsKey(usable.get(0).address)) {
             report.note(
                     Situation.ONLY_THE_LAST_REMOTE_IS_ALIVE,
@@ -123,6 +178,9 @@ final class LookupChecker {
     }
 
     private void checkWithoutUsable(String service, Map<String, List<String>> lookups, OperatorIntent intent) {
+        report.note(
+                Situation.DEAD_INSTANCES_ARE_OFFERED,
+                lookups.get("gRPC").stream().map(fleet.started::get).anyMatch(each -> !each.running));
         for (SimProcess excluded :
                 fleet.select(each -> each.service.equals(service) && each.isRenewing() && each.passing)) {
             report.note(
@@ -167,6 +225,16 @@ final class LookupChecker {
                 OutcomeProperty.EXCLUDED_INSTANCES_GET_NO_CALLS,
                 lookups,
                 address -> !fleet.started.containsKey(address) || intent.allows(fleet.started.get(address)));
+    }
+
+    /** Expects every offered address to belong to a process that is running and can reach its registry. */
+    private void expectNoExpired(Map<String, List<String>> lookups) {
+        expectOnly(
+                OutcomeProperty.NO_EXPIRED_INSTANCE_IS_OFFERED_BESIDE_A_LIVE_ONE,
+                lookups,
+                address -> Stream.concat(Stream.of(fleet), links.stream().map(link -> link.remote))
+                        .map(each -> each.started.get(address))
+                        .anyMatch(process -> process != null && process.isRenewing()));
     }
 
     /** Expects each protocol to offer one of the processes, if there are any. */

@@ -13,6 +13,8 @@ final class OutcomeReport {
     /** The situations without which the properties would hold trivially. */
     enum Situation {
         DEAD_INSTANCES_ARE_OFFERED,
+        FEW_LIVE_INSTANCES_AMONG_MANY_RETAINED,
+        FILTER_MATCHES_ONLY_RETAINED_INSTANCES,
         FULL_SHARE_HAS_ONLY_EXPIRED_INSTANCES,
         PREFERRED_ZONE_HAS_ONLY_EXPIRED_INSTANCES,
         ONLY_THE_LAST_REMOTE_IS_ALIVE,
@@ -23,7 +25,10 @@ final class OutcomeReport {
         PARTIAL_SHARE_IS_MEASURED,
         PREVIEW_MOVES_CALLS_BETWEEN_GROUPS,
         GUARD_REJECTS_BESIDE_EXPIRED_INSTANCES,
-        REPLACEMENTS_NEED_THE_ROOM_OF_THE_DEAD
+        REPLACEMENTS_NEED_THE_ROOM_OF_THE_DEAD,
+        FORMER_HOLDER_RETURNS,
+        ONLY_RETAINED_INSTANCES_CLAIM_THE_TAG,
+        ANOTHER_INSTANCE_HAS_THE_TAG_AS_AN_ORDINARY_ONE
     }
 
     final Set<Situation> situations = EnumSet.noneOf(Situation.class);

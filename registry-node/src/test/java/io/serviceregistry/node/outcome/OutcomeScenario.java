@@ -2,6 +2,7 @@ package io.serviceregistry.node.outcome;
 
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.core.federation.SetRemote;
 import io.serviceregistry.node.core.quota.SetQuota;
@@ -38,6 +39,7 @@ final class OutcomeScenario {
     private final SimCallers callers;
     private final SimOperator operator;
     private final LookupChecker checker;
+    private final HolderChecker holders;
     private int quota = Integer.MAX_VALUE;
 
     private OutcomeScenario(long seed, int featureLevel) {
@@ -50,6 +52,7 @@ final class OutcomeScenario {
         callers = new SimCallers(node, MAIN_SERVICE, random.split());
         operator = new SimOperator(node, local, services, callers, report);
         checker = new LookupChecker(local, links, callers, report);
+        holders = new HolderChecker(local, MAIN_SERVICE, callers, report);
     }
 
     static OutcomeReport run(long seed, int featureLevel) {
@@ -241,7 +244,12 @@ final class OutcomeScenario {
         OperatorIntent intent = operator.intent();
         Map<String, List<String>> lookups = callers.lookUp();
         checker.checkLocal(MAIN_SERVICE, lookups, intent);
+        checker.checkFiltered(MAIN_SERVICE, lookups.get("gRPC"), intent);
+        checker.checkHealthy(lookups.get("gRPC"));
         checker.checkNear(lookups.get("gRPC"), intent);
+        if (featureLevel >= FeatureLevel.EXCLUSIVE_TAGS) {
+            holders.check(lookups.get("gRPC"), intent);
+        }
         if (!links.isEmpty()) {
             checker.checkFailover(MAIN_SERVICE, intent);
         }

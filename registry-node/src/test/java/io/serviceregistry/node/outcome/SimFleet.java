@@ -1,11 +1,18 @@
 package io.serviceregistry.node.outcome;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.ExclusiveTags;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.protocol.eureka.model.EurekaInstanceParser;
+import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -114,14 +121,35 @@ final class SimFleet {
         }
     }
 
+    /** Returns the fields of a Eureka registration whose VIP names the service and the version. */
+    private static ProtocolSpecificData withVip(SimProcess process) {
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("app", process.service)
+                .put("hostName", process.address)
+                .put("ipAddr", process.address)
+                .put("vipAddress", process.service + "-v" + process.version);
+        json.putObject("dataCenterInfo").put("name", "MyOwn");
+        return EurekaMapper.draft(Fixtures.key(process.path()), EurekaInstanceParser.parse(json))
+                .build()
+                .origin();
+    }
+
     private void register(SimProcess process) {
+        boolean claims =
+                process.claims() && leader.views.current().image().featureLevel() >= FeatureLevel.EXCLUSIVE_TAGS;
         InstanceSpec spec = InstanceSpec.builder(Fixtures.key(process.path()))
-                .endpoints(List.of(new Endpoint("", "http://" + process.address + ":80")))
+                .endpoints(List.of(
+                        new Endpoint("", "http://" + process.address + ":80"),
+                        new Endpoint("v" + process.version, "http://" + process.address + ":81")))
                 .zone(process.zone)
+                .tags(claims ? List.of("v" + process.version) : List.of("v" + process.version, SimCallers.PRIMARY))
+                .exclusive(claims ? ExclusiveTags.of(List.of(SimCallers.PRIMARY), List.of()) : ExclusiveTags.NONE)
                 .metadata(Fixtures.metadata("version", process.version))
                 .checks(List.of(process.check()))
                 .ttlMillis(process.ttlSeconds * 1_000L)
                 .removeAfterMillis(removeAfterMillis)
+                .origin(process.version.equals(SimCallers.VERSION) ? withVip(process) : ProtocolSpecificData.NONE)
                 .build();
         CommandOutcome outcome = leader.apply(
                 process.previousLeaseId == 0

@@ -165,9 +165,7 @@ final class SimOperator {
                         () -> service + " has no live instance left");
                 report.note(
                         Situation.GUARD_REJECTS_BESIDE_EXPIRED_INSTANCES,
-                        SimCallers.addresses(callers.offered(service)).stream()
-                                .map(fleet.started::get)
-                                .anyMatch(next::allows));
+                        callers.held(service).stream().map(fleet.started::get).anyMatch(next::allows));
             }
         }
     }

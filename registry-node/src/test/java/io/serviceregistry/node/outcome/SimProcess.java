@@ -36,6 +36,11 @@ final class SimProcess {
         return running && !cutOff && leaseId != 0;
     }
 
+    /** Returns true if the process claims {@link SimCallers#PRIMARY}. The others register it as an ordinary tag. */
+    boolean claims() {
+        return !version.equals(SimCallers.VERSION);
+    }
+
     String path() {
         return service + '/' + address;
     }

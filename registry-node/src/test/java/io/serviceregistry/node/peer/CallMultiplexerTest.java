@@ -23,7 +23,11 @@ import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualConsensus;
 import io.serviceregistry.node.testkit.PlaintextFixtures;
+import io.serviceregistry.proto.peer.v1.CurrentTermRequest;
+import io.serviceregistry.proto.peer.v1.ForwardRequest;
+import io.serviceregistry.proto.peer.v1.Origin;
 import io.serviceregistry.proto.peer.v1.PeerServiceGrpc;
+import io.serviceregistry.proto.peer.v1.ReadIndexRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -134,24 +138,46 @@ class CallMultiplexerTest {
     }
 
     @Test
-    void anOlderPeerGetsUnaryCallsUntilItIsUpgraded() throws Exception {
-        Server older = start(withoutExchange(service()));
+    void callsFailWhileAPeerWaitsToJoinAndUseAStreamAfterwards() throws Exception {
+        Server waiting = start(
+                ServerServiceDefinition.builder(PeerServiceGrpc.SERVICE_NAME).build());
 
-        assertThat(client.forward("n1", BATCH, TIMEOUT).join()).hasSize(1);
-        assertThat(client.currentTerm("n1", TIMEOUT).join()).isEqualTo(TERM);
-        CompletableFuture<ReadIndexResult> read = pendingReadIndex();
-        readIndexes.get(0).complete(new ReadIndexResult.Index(1));
+        assertThat(client.forward("n1", BATCH, TIMEOUT))
+                .failsWithin(TIMEOUT)
+                .withThrowableThat()
+                .withMessageContaining("UNIMPLEMENTED");
 
-        assertThat(read.join()).isEqualTo(new ReadIndexResult.Index(1));
-        assertThat(forwarded).isEqualTo(BATCH);
-        assertThat(methods).containsExactly("Forward", "CurrentTerm", "ReadIndex");
-
-        older.shutdownNow().awaitTermination();
+        waiting.shutdownNow().awaitTermination();
         start(service());
-        await().untilAsserted(() -> {
-            assertThat(client.currentTerm("n1", TIMEOUT)).succeedsWithin(TIMEOUT);
-            assertThat(methods).endsWith("Exchange");
-        });
+        await().untilAsserted(
+                        () -> assertThat(client.currentTerm("n1", TIMEOUT)).succeedsWithin(TIMEOUT));
+        assertThat(methods).containsOnly("Exchange");
+    }
+
+    @Test
+    void servesTheUnaryCallsOfThePreviousRelease() throws Exception {
+        start(service());
+        Origin origin = client.origin("n1");
+        var forward = ForwardRequest.newBuilder()
+                .setOrigin(origin)
+                .addCommands(PeerMessageMapper.toSchema(BATCH.get(0)))
+                .build();
+        var term = CurrentTermRequest.newBuilder().setOrigin(origin).build();
+        var read = ReadIndexRequest.newBuilder().setOrigin(origin).setTerm(TERM).build();
+
+        assertThat(client.call("n1", PeerServiceGrpc.getForwardMethod(), forward, TIMEOUT)
+                        .join()
+                        .getOutcomesCount())
+                .isOne();
+        assertThat(forwarded).isEqualTo(BATCH);
+        assertThat(client.call("n1", PeerServiceGrpc.getCurrentTermMethod(), term, TIMEOUT)
+                        .join()
+                        .getTerm())
+                .isEqualTo(TERM);
+        var index = client.call("n1", PeerServiceGrpc.getReadIndexMethod(), read, TIMEOUT);
+        await().untilAsserted(() -> assertThat(readIndexes).hasSize(1));
+        readIndexes.get(0).complete(new ReadIndexResult.Index(1));
+        assertThat(PeerMessageMapper.fromSchema(index.join())).isEqualTo(new ReadIndexResult.Index(1));
     }
 
     @Test
@@ -196,15 +222,6 @@ class CallMultiplexerTest {
                         stopping -> {},
                         overloaded -> false)
                 .bindService();
-    }
-
-    private static ServerServiceDefinition withoutExchange(ServerServiceDefinition service) {
-        ServerServiceDefinition.Builder older = ServerServiceDefinition.builder(PeerServiceGrpc.SERVICE_NAME);
-        service.getMethods().stream()
-                .filter(method ->
-                        !"Exchange".equals(method.getMethodDescriptor().getBareMethodName()))
-                .forEach(older::addMethod);
-        return older.build();
     }
 
     /** Starts a server, on the port of the previous server if there was one. */

@@ -2,9 +2,9 @@ package io.serviceregistry.node.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualScheduler;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class CoalescedPeerStatusTest {
 
     private final ManualClock clock = new ManualClock();
-    private final List<CompletableFuture<NodeStatusReport>> sent = new ArrayList<>();
+    private final List<CompletableFuture<StatusResponse>> sent = new ArrayList<>();
     private final CoalescedPeerStatus peers = new CoalescedPeerStatus(
             (nodeId, timeout) -> {
                 sent.add(new CompletableFuture<>());
@@ -47,7 +47,7 @@ class CoalescedPeerStatusTest {
         assertThat(status("n2")).isSameAs(sent.get(2));
     }
 
-    private CompletableFuture<NodeStatusReport> status(String nodeId) {
+    private CompletableFuture<StatusResponse> status(String nodeId) {
         return peers.statusOf(nodeId, Duration.ofSeconds(1));
     }
 }

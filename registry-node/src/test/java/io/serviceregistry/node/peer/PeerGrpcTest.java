@@ -94,6 +94,13 @@ class PeerGrpcTest {
     }
 
     @Test
+    void aQueryForConsumersRequestsARowForEachReportedService() {
+        ConsumerRange range = new ConsumerRange(new ServiceKey("default", "ledger"), "", 1);
+
+        assertThat(PeerConsumerMapper.toSchema(range).getByReportedService()).isTrue();
+    }
+
+    @Test
     void forwardedCommandsArriveAsTheyWereSentInTheirOrder() {
         List<ForwardedCommand> sent = List.of(
                 new ForwardedCommand(

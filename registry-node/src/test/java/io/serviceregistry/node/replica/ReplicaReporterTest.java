@@ -7,10 +7,8 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.serviceregistry.node.api.cluster.ReplicaReport;
 import io.serviceregistry.node.consumer.ConsumerRange;
 import io.serviceregistry.node.consumer.NodeConsumerReport;
-import io.serviceregistry.node.mapper.ReplicaStatusMapper;
 import io.serviceregistry.node.peer.PeerConsumerMapper;
 import io.serviceregistry.node.peer.PeerResponses;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -32,10 +30,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class ReplicaReporterTest {
-    private static final ReplicaReport STATUS = ReplicaStatusMapper.fromSchema(ReplicaStatus.newBuilder()
+    private static final ReplicaStatus STATUS = ReplicaStatus.newBuilder()
             .setNodeId(ScriptedVoters.REPLICA)
             .setLogIndex(7)
-            .build());
+            .build();
     private static final ConsumerRange RANGE = new ConsumerRange(Fixtures.service("web"), "", 10);
 
     private final List<ReplicaReportRequest> reports = new CopyOnWriteArrayList<>();

@@ -137,10 +137,10 @@ class VoterTrackerTest {
     }
 
     @Test
-    void anOlderReleaseIsNamedAsTheProblem() {
+    void aVoterThatWaitsToJoinIsNamedAsTheProblem() {
         voters.onFailure("n1", Status.UNIMPLEMENTED.asException());
 
-        assertThat(voters.problems()).singleElement().asString().startsWith("n1 runs a release before 1.2.0");
+        assertThat(voters.problems()).singleElement().asString().startsWith("n1 is waiting to join its cluster");
     }
 
     @Test

@@ -38,5 +38,6 @@ class RegistrySimulation {
                 .toList();
 
         assertThat(runs).anyMatch(run -> run.increments() >= 5 && run.fenced() > 0);
+        assertThat(runs).anyMatch(run -> run.takenAway() > 0);
     }
 }

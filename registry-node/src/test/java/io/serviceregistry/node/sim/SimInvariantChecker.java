@@ -123,7 +123,7 @@ final class SimInvariantChecker {
             leases.command(logEntry, command.command(), result, firstAttempt, image.timeMillis());
             leases.checkChanges(logEntry, changes.get(i), image.timeMillis());
             if (firstAttempt) {
-                locks.command(logEntry.index(), command.command(), result.outcome());
+                locks.command(logEntry.index(), command, result.outcome(), image.timeMillis());
             }
         }
         leases.checkSessions(logEntry, image);

@@ -21,9 +21,11 @@ import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -55,6 +57,10 @@ final class SimLeaseChecker {
     private final long graceMillis;
     private final Map<Long, SimLease> leases = new HashMap<>();
     private final Map<Long, SimLease> sessions = new TreeMap<>();
+
+    /** The closed sessions that still block a lock. Their holder may close them once more. */
+    private final Set<Long> revokedByClose = new HashSet<>();
+
     private final Map<Long, Long> removalDelays = new HashMap<>();
     private final Map<Long, Long> termStartMillis = new HashMap<>();
     private final Map<Long, Long> lastTermStartMillis = new HashMap<>();
@@ -105,8 +111,11 @@ final class SimLeaseChecker {
         } else if (command instanceof CloseSession close
                 && firstAttempt
                 && !(result.outcome() instanceof CommandOutcome.Rejected)) {
-            checkFenced(close.sessionId(), result, entry);
-            Objects.requireNonNull(sessions.remove(close.sessionId())).end(false);
+            if (!revokedByClose.remove(close.sessionId())) {
+                checkFenced(close.sessionId(), result, entry);
+                Objects.requireNonNull(sessions.remove(close.sessionId())).end(false);
+                revokedByClose.add(close.sessionId());
+            }
         } else if (command instanceof AcquireLock acquire && firstAttempt) {
             checkFenced(acquire.sessionId(), result, entry);
         } else if (command instanceof RenewLeases renew) {
@@ -137,6 +146,7 @@ final class SimLeaseChecker {
 
     /** Checks the expiry of each session that an entry has removed without closing it. */
     void checkSessions(SimLogEntry entry, StateImage after) {
+        revokedByClose.retainAll(after.locks().sessions().keySet());
         for (SimLease lease : List.copyOf(sessions.values())) {
             if (!after.locks().sessions().containsKey(lease.id())) {
                 checkExpiry(entry, lease, after.timeMillis());

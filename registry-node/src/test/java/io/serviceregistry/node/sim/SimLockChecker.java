@@ -2,17 +2,26 @@ package io.serviceregistry.node.sim;
 
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.kv.KeyTransaction;
+import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.lock.AcquireLock;
+import io.serviceregistry.node.core.lock.CloseSession;
 import io.serviceregistry.node.core.lock.LockClaim;
+import io.serviceregistry.node.core.lock.LockSession;
+import io.serviceregistry.node.core.lock.OpenSession;
 import io.serviceregistry.node.core.lock.ReleaseLock;
+import io.serviceregistry.node.core.lock.SessionCommand;
 import io.serviceregistry.node.core.state.StateImage;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Checks OneHolder and AtomicKeys for the lock and the counter of the {@link SimLockHolder}s. It derives the lock's queue and the counter
@@ -21,16 +30,23 @@ import java.util.Set;
 final class SimLockChecker {
     private final Set<Long> queue = new LinkedHashSet<>();
     private final Map<Long, Long> sessionByToken = new HashMap<>();
+    private final Map<Long, Long> deadlineBySession = new HashMap<>();
 
     /** The session that held the lock after the previous entry, or 0 if there was none or it has released the lock since. */
     private long holder;
 
+    /** The last holder, which may act until its deadline, or 0 if it has given the lock up itself. */
+    private long acting;
+
+    private int takenAway;
     private long token;
     private long counter;
     private int fenced;
 
     /** Tracks a command that was executed, which excludes deduplicated retries. */
-    void command(long index, Command command, CommandOutcome outcome) {
+    void command(long index, LoggedCommand logged, CommandOutcome outcome, long timeMillis) {
+        Command command = logged.command();
+        trackActing(logged, outcome, timeMillis);
         if (command instanceof AcquireLock acquire && outcome instanceof CommandOutcome.Updated granted) {
             queue.add(acquire.sessionId());
             if (granted.modifiedRevision() != 0) {
@@ -50,22 +66,52 @@ final class SimLockChecker {
         }
     }
 
+    /** A holder relies on its lock until one TTL after its last successful renewal, whatever other clients do. */
+    private void trackActing(LoggedCommand logged, CommandOutcome outcome, long timeMillis) {
+        Command command = logged.command();
+        if (command instanceof OpenSession && outcome instanceof CommandOutcome.Registered opened) {
+            deadlineBySession.put(opened.leaseId(), timeMillis + SimLockHolder.TTL_MILLIS);
+        } else if (command instanceof RenewLeases renewal && outcome instanceof CommandOutcome.Renewed renewed) {
+            IntStream.range(0, renewal.size())
+                    .mapToObj(renewal::leaseId)
+                    .filter(id -> !renewed.unknown().contains(id))
+                    .forEach(id -> deadlineBySession.replace(id, timeMillis + SimLockHolder.TTL_MILLIS));
+        } else if ((command instanceof ReleaseLock || command instanceof CloseSession)
+                && ((SessionCommand) command).sessionIds().contains(acting)
+                && outcome.equals(CommandOutcome.DONE)) {
+            if (Objects.requireNonNull(logged.request()).clientId().startsWith(SimLockHolder.OPERATOR)) {
+                takenAway++;
+            } else {
+                acting = 0;
+            }
+        }
+    }
+
     void checkState(StateImage image) {
         long index = image.logIndex();
-        queue.retainAll(image.locks().sessions().keySet());
-        List<LockClaim> claims = List.copyOf(image.locks().queue(SimLockHolder.LOCK));
+        List<Long> open =
+                image.locks().openSessionsAfter(0).map(LockSession::id).toList();
+        queue.retainAll(open);
+        Collection<LockClaim> all = image.locks().queue(SimLockHolder.LOCK);
+        List<LockClaim> claims =
+                all.stream().filter(claim -> open.contains(claim.sessionId())).toList();
         if (!claims.stream().map(LockClaim::sessionId).toList().equals(List.copyOf(queue))) {
             throw new AssertionError("OneHolder: after entry " + index + " the queue is " + claims
                     + ", but the sessions joined in the order " + queue);
         }
-        if (!claims.stream()
-                .filter(LockClaim::isGranted)
-                .toList()
-                .equals(claims.stream().limit(1).toList())) {
+        List<LockClaim> holders = all.stream().limit(1).filter(claims::contains).toList();
+        if (!all.stream().filter(LockClaim::isGranted).toList().equals(holders)) {
             throw new AssertionError(
                     "OneHolder: after entry " + index + " the first claim is not the only holder: " + claims);
         }
-        claims.stream().findFirst().ifPresent(first -> checkToken(index, first));
+        for (LockClaim first : holders) {
+            checkToken(index, first);
+            if (first.sessionId() != acting && image.timeMillis() < deadlineBySession.getOrDefault(acting, 0L)) {
+                throw new AssertionError("OneHolder: entry " + index + " grants " + first + " while session " + acting
+                        + " may still rely on the lock");
+            }
+            acting = first.sessionId();
+        }
         if (SimLockHolder.counter(image) != counter) {
             throw new AssertionError("AtomicKeys: after entry " + index + " the counter is "
                     + SimLockHolder.counter(image) + " instead of " + counter);
@@ -97,6 +143,11 @@ final class SimLockChecker {
     /** Returns the number of increments that were rejected because their holder had lost the lock. */
     int fenced() {
         return fenced;
+    }
+
+    /** Returns how often an operator has taken the lock from its holder. */
+    int takenAway() {
+        return takenAway;
     }
 
     @Override

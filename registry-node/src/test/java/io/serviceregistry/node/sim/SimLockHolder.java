@@ -23,17 +23,20 @@ import java.util.function.Consumer;
 /**
  * A simulated client that competes for one lock. As the holder, it reads a counter and writes the next value, on the condition that it
  * still holds the lock. It sometimes pauses between the read and the write for longer than its TTL, and then writes all the same.
+ * Sometimes an operator takes the lock away meanwhile.
  */
 final class SimLockHolder {
     static final QualifiedName LOCK = new QualifiedName("default", "lock");
     static final QualifiedName COUNTER = new QualifiedName("default", "counter");
-    private static final long TTL_MILLIS = 1_500;
+    static final String OPERATOR = "lock-operator-";
+    static final long TTL_MILLIS = 1_500;
     private static final long RENEWAL_NANOS = TTL_MILLIS * SimWorld.MILLI / 3;
     private static final long NO_SESSION = 0;
 
     private final SimCluster cluster;
     private final SimWorld world;
     private final SimConnection connection;
+    private final SimConnection operator;
     private long session = NO_SESSION;
     private long usedToken;
     private long pausedUntilNanos;
@@ -42,6 +45,7 @@ final class SimLockHolder {
         this.cluster = cluster;
         this.world = cluster.world();
         this.connection = new SimConnection(cluster, calls, "holder-" + number);
+        this.operator = new SimConnection(cluster, calls, OPERATOR + number);
     }
 
     /** Starts once the cluster has reached the feature level of keys, as the API of a real node requires. */
@@ -107,6 +111,9 @@ final class SimLockHolder {
                     long next = counter(view.image()) + 1;
                     long pauseNanos = world.oneIn(4) ? world.between(TTL_MILLIS - 500, 3 * TTL_MILLIS) : 0;
                     pausedUntilNanos = world.nowNanos() + pauseNanos;
+                    if (world.oneIn(6)) {
+                        operator.write(WritePriority.LEAVE, closeOrRelease(2));
+                    }
                     world.after(pauseNanos, () -> increment(token, next));
                 },
                 failure -> release());
@@ -126,8 +133,11 @@ final class SimLockHolder {
     }
 
     private void release() {
-        Command command = world.oneIn(4) ? new CloseSession(LOCK.namespace(), session) : new ReleaseLock(LOCK, session);
-        write(WritePriority.LEAVE, command, outcome -> competeLater());
+        write(WritePriority.LEAVE, closeOrRelease(4), outcome -> competeLater());
+    }
+
+    private Command closeOrRelease(int closeOneIn) {
+        return world.oneIn(closeOneIn) ? new CloseSession(LOCK.namespace(), session) : new ReleaseLock(LOCK, session);
     }
 
     private void write(WritePriority priority, Command command, Consumer<CommandOutcome> next) {

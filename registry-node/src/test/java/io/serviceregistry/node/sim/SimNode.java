@@ -6,6 +6,7 @@ import io.serviceregistry.node.codec.CommittedEntryReader;
 import io.serviceregistry.node.codec.LogEntryCodec;
 import io.serviceregistry.node.config.cluster.ReplicaId;
 import io.serviceregistry.node.consistency.LocalStateVerifier;
+import io.serviceregistry.node.consistency.UpgradeBackup;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.common.FeatureLevel;
@@ -117,7 +118,7 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
                 new EngineThreads(new ManualScheduler(this), completions, loops, Runnable::run, Runnable::run);
         EngineSettings settings = new EngineSettings(
                 id,
-                new FeatureLevelSupport(FeatureLevel.NEWEST, false),
+                () -> new FeatureLevelSupport(FeatureLevel.NEWEST, false),
                 COMPARE_EVERY,
                 WATCHES,
                 cluster.writeConfig(),
@@ -138,6 +139,7 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
                 this,
                 threads,
                 level -> FeatureLevel.NEWEST,
+                UpgradeBackup.NONE,
                 new ReplicaWaitRecorder(replicas, this));
         engine = whole;
         hooks.onEngineCreated(state);

@@ -2,6 +2,7 @@ package io.serviceregistry.node.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
@@ -49,6 +50,11 @@ public final class ChangeSetReplay {
         assertThat(change.before()).as("before %s", change.key()).isEqualTo(instances.get(change.key()));
         assertThat(change.after()).as("after %s", change.key()).isNotEqualTo(change.before());
         InstanceView after = change.after();
+        if (after != null && after.status() == EffectiveStatus.UP) {
+            assertThat(change.lostTags())
+                    .as("the tags taken from %s, which still claims them", change.key())
+                    .noneMatch(after.instance().spec().exclusive().claimed()::contains);
+        }
         if (after == null) {
             instances.remove(change.key());
             return;

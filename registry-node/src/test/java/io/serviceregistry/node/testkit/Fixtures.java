@@ -3,11 +3,13 @@ package io.serviceregistry.node.testkit;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.ExclusiveTags;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
@@ -20,6 +22,7 @@ import io.serviceregistry.node.core.lease.RenewLeases;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
@@ -57,6 +60,13 @@ public final class Fixtures {
                 .zone("zone-a")
                 .ttlMillis(ttlMillis)
                 .removeAfterMillis(removeAfterMillis)
+                .build();
+    }
+
+    /** Returns the default spec with claims on exclusive tags. */
+    public static InstanceSpec claiming(String path, String... tags) {
+        return spec(path).toBuilder()
+                .exclusive(ExclusiveTags.of(List.of(tags), List.of()))
                 .build();
     }
 
@@ -184,5 +194,38 @@ public final class Fixtures {
     /** Returns a command that sets a status override that expires after the given time, or never if that is 0. */
     public static SetOverride override(String path, DeclaredInstanceStatus status, long expiresAfterMillis) {
         return new SetOverride(OverrideScope.of(key(path)), status, "maintenance", "operator", expiresAfterMillis);
+    }
+
+    /** Returns an instance whose id, endpoints, metadata, tags, checks and protocol-specific data are at their documented limits. */
+    public static InstanceSpec largest(String service) {
+        SortedMap<String, String> metadata = new TreeMap<>();
+        IntStream.range(0, 64).forEach(i -> metadata.put(padded(i, 64), padded(i, 64)));
+        return new InstanceSpec(
+                key(service + '/' + padded(0, 255)),
+                IntStream.range(0, 16)
+                        .mapToObj(i -> new Endpoint(padded(i, 64), "http://h.example/" + padded(i, 2_031)))
+                        .toList(),
+                metadata,
+                IntStream.range(0, 64).mapToObj(i -> padded(i, 128)).toList(),
+                padded(0, 64),
+                InstanceSpec.DEFAULT_WEIGHT,
+                DeclaredInstanceStatus.UP,
+                IntStream.range(0, 16)
+                        .mapToObj(i -> new HealthCheck(
+                                padded(i, 64),
+                                CheckStatus.PASSING,
+                                padded(i, 1_024),
+                                null,
+                                HealthCheck.NEVER_REMOVE,
+                                HealthCheck.NO_TIMESTAMP))
+                        .toList(),
+                TTL_MILLIS,
+                REMOVE_AFTER_MILLIS,
+                new ProtocolSpecificData("consul", padded(0, ProtocolSpecificData.MAX_DOCUMENT_BYTES)),
+                ExclusiveTags.NONE);
+    }
+
+    private static String padded(int number, int length) {
+        return ("n" + number + "x".repeat(length)).substring(0, length);
     }
 }

@@ -64,7 +64,17 @@ public final class LockAndKeySamples {
         LockClaim claim = new LockClaim(new LockClaim.Position(LOCK, 21), 37, "10.0.0.3", 22, 23);
         return new LockImage(
                 24,
-                TreePMap.singleton(37L, new LockSession(37, SPEC, 20)),
+                TreePMap.singleton(37L, new LockSession(37, SPEC, 20, "", false)),
+                TreePMap.singleton(claim.position(), claim),
+                LockFence.NONE);
+    }
+
+    /** Returns {@link #locks} after another client has taken the lock away. */
+    public static LockImage revokedLocks() {
+        LockClaim claim = new LockClaim(new LockClaim.Position(LOCK, 21), 37, "10.0.0.3", 0, 24);
+        return new LockImage(
+                24,
+                TreePMap.singleton(37L, new LockSession(37, SPEC, 20, "client", true)),
                 TreePMap.singleton(claim.position(), claim),
                 LockFence.NONE);
     }

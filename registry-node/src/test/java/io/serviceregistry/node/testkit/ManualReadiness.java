@@ -1,7 +1,10 @@
 package io.serviceregistry.node.testkit;
 
+import io.serviceregistry.node.api.cluster.Availability;
+import io.serviceregistry.node.api.cluster.NodeHealth;
 import io.serviceregistry.node.api.cluster.NodeReadiness;
 import io.serviceregistry.node.core.access.Permissions;
+import io.serviceregistry.node.replication.ConsensusView;
 import java.util.Optional;
 
 /** A fake of a node's readiness to serve, controlled by the test. Initially ready. */
@@ -14,6 +17,17 @@ public final class ManualReadiness implements NodeReadiness {
     /** Sets the reason why the node is not ready, or makes it ready if the reason is empty. */
     public void notReady(Optional<String> reason) {
         notReadyReason = reason;
+    }
+
+    /** Returns the health of a leader n1 with this readiness. */
+    public NodeHealth health() {
+        Optional<String> reason = notReadyReason;
+        return new NodeHealth(
+                "n1",
+                ConsensusView.Role.LEADER,
+                "n1",
+                reason.isEmpty() ? Availability.READY : Availability.NOT_READY,
+                reason.orElse(""));
     }
 
     /** Marks the node's state as diverged, with the given description. */

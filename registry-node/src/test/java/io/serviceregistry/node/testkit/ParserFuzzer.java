@@ -9,6 +9,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.SplittableRandom;
+import org.assertj.core.api.Condition;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /**
@@ -41,6 +42,11 @@ public final class ParserFuzzer {
 
     public static void text(
             Class<?> test, String valid, Class<? extends Exception> rejection, ThrowingConsumer<String> parser) {
+        text(test, valid, instanceOf(rejection), parser);
+    }
+
+    public static void text(
+            Class<?> test, String valid, Condition<Throwable> rejection, ThrowingConsumer<String> parser) {
         bytes(
                 test,
                 valid.getBytes(StandardCharsets.UTF_8),
@@ -50,6 +56,15 @@ public final class ParserFuzzer {
 
     public static void bytes(
             Class<?> test, byte[] valid, Class<? extends Exception> rejection, ThrowingConsumer<byte[]> parser) {
+        bytes(test, valid, instanceOf(rejection), parser);
+    }
+
+    private static Condition<Throwable> instanceOf(Class<? extends Exception> type) {
+        return new Condition<>(type::isInstance, "a %s", type.getName());
+    }
+
+    private static void bytes(
+            Class<?> test, byte[] valid, Condition<Throwable> rejection, ThrowingConsumer<byte[]> parser) {
         assertThat(catchThrowable(() -> parser.accept(valid)))
                 .as("the good input is taken")
                 .isNull();
@@ -67,7 +82,7 @@ public final class ParserFuzzer {
                                 .as("allocated for %s bytes", input.length)
                                 .isLessThan(MAX_ALLOCATED);
                         if (thrown != null) {
-                            assertThat(thrown).isInstanceOf(rejection);
+                            assertThat(thrown).is(rejection);
                         }
                     }
                 }));

@@ -13,7 +13,6 @@ import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.ArrayList;
@@ -53,9 +52,8 @@ public final class RandomCatalogViews {
     /** Passes views to the reader in which instances share tags and addresses, expire together, and are removed together. */
     public static void forEachOfOneCluster(long seed, Consumer<CatalogView> reader) {
         RandomCatalogViews views = new RandomCatalogViews(seed, reader);
-        StateMachineDriver registry = StateMachineDriver.started();
-        registry.apply(new RaiseFeatureLevel(
-                registry.term(), seed % 2 == 0 ? FeatureLevel.NEWEST : FeatureLevel.PARTITION_DETECTION - 1));
+        StateMachineDriver registry = StateMachineDriver.startedAt(
+                seed % 2 == 0 ? FeatureLevel.NEWEST : FeatureLevel.PARTITION_DETECTION - 1);
         for (int step = 0; step < STEPS; step++) {
             views.change(registry);
             views.offer(registry);

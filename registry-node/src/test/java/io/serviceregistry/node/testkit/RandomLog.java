@@ -4,6 +4,7 @@ import io.serviceregistry.internal.WarmupSyntax;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.ExclusiveTags;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -42,6 +43,7 @@ import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lock.OpenSession;
 import io.serviceregistry.node.core.lock.SessionCommand;
+import io.serviceregistry.node.core.state.DeleteNamespace;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.ArrayList;
@@ -73,11 +75,15 @@ public final class RandomLog {
     private final List<LeaseExpiryCandidate> seenBefore = new ArrayList<>();
     private final SplittableRandom remotes;
     private final SplittableRandom quotas;
+    private final SplittableRandom tags;
+    private final SplittableRandom tokens;
+    private final SplittableRandom deletions;
     private final RandomLockAndKeyCommands locksAndKeys;
     private final boolean extreme;
     private final boolean newest;
     private final boolean limited;
     private long term = 1;
+    private int featureLevel;
     private long requestWindowMillis = 8_000;
 
     /** Creates the log generator for a seed. */
@@ -90,6 +96,9 @@ public final class RandomLog {
         this.locksAndKeys = new RandomLockAndKeyCommands(random, this::number);
         this.remotes = new SplittableRandom(~seed);
         this.quotas = new SplittableRandom(31 * seed);
+        this.tags = new SplittableRandom(37 * seed);
+        this.tokens = new SplittableRandom(41 * seed);
+        this.deletions = new SplittableRandom(43 * seed);
         this.limited = seed % 3 == 0;
         this.extreme = extreme;
         this.newest = seed % 2 == 0;
@@ -103,6 +112,7 @@ public final class RandomLog {
     /** Returns a random next entry for the given state. */
     public LogEntry next(StateImage image) {
         List<LoggedCommand> commands = new ArrayList<>();
+        featureLevel = image.featureLevel();
         if (image.logIndex() == 0) {
             commands.add(LoggedCommand.internal(new AdoptSettings(settings())));
             if (newest) {
@@ -133,8 +143,15 @@ public final class RandomLog {
         if (remotes.nextInt(image.featureLevel() >= FeatureLevel.FEDERATION ? 6 : 60) == 0) {
             commands.add(LoggedCommand.internal(RemoteSamples.randomCommand(remotes, image)));
         }
+        if (tokens.nextInt(image.featureLevel() >= FeatureLevel.TOKEN_ROTATION ? 4 : 60) == 0) {
+            commands.add(TokenSamples.randomCommand(tokens));
+        }
         if (limited && quotas.nextInt(12) == 0) {
             commands.add(LoggedCommand.internal(QuotaSamples.randomCommand(quotas, proposerTerm(), image)));
+        }
+        if (featureLevel >= FeatureLevel.NAMESPACE_DELETION
+                && deletions.nextInt(image.quotas().quotaOf("default").isClosed() ? 2 : 100) == 0) {
+            commands.add(LoggedCommand.internal(new DeleteNamespace("default", deletions.nextBoolean())));
         }
         for (Lease lease : image.leases().values()) {
             if (oneIn(4)) {
@@ -235,7 +252,7 @@ public final class RandomLog {
             case 9, 10:
                 return updateInstance(image);
             case 11:
-                return new DeregisterInstance(key(), oneIn(3) ? UpdateInstance.ANY : leaseId(image));
+                return deregisterInstance(image);
             case 12, 13:
                 if (image.featureLevel() >= FeatureLevel.TRAFFIC_CONTROL && oneIn(2)) {
                     return TrafficSamples.randomCommand(random, proposerTerm(), key(), image);
@@ -375,6 +392,13 @@ public final class RandomLog {
         return seen;
     }
 
+    private DeregisterInstance deregisterInstance(StateImage image) {
+        long leaseId = oneIn(3) ? UpdateInstance.ANY : leaseId(image);
+        return image.featureLevel() >= FeatureLevel.DEREGISTRATION_REASONS && oneIn(2)
+                ? new DeregisterInstance(key(), leaseId, oneIn(2) ? "" : "exit code 3", oneIn(2))
+                : new DeregisterInstance(key(), leaseId);
+    }
+
     private UpdateInstance updateInstance(StateImage image) {
         long revision = oneIn(2) ? UpdateInstance.ANY : number(random.nextLong(image.revision() + 2));
         return new UpdateInstance(
@@ -394,7 +418,8 @@ public final class RandomLog {
                         oneIn(2)
                                 ? new TreeMap<>()
                                 : Fixtures.metadata(oneIn(2) ? "version" : WarmupSyntax.KEY, "" + random.nextInt(3)))
-                .tags(List.of("blue"))
+                .tags(tags.nextInt(4) == 0 ? List.of("blue", tags.nextBoolean() ? "lead" : "x,Spare") : List.of("blue"))
+                .exclusive(exclusiveTags())
                 .zone(zone())
                 .weight(1 + random.nextInt(3))
                 .status(oneIn(3) ? oneOf(List.of(DeclaredInstanceStatus.values())) : DeclaredInstanceStatus.UP)
@@ -402,6 +427,16 @@ public final class RandomLog {
                 .ttlMillis(oneIn(10) ? InstanceSpec.NO_TTL : Math.max(0, number(1_000 + 500 * random.nextInt(8))))
                 .removeAfterMillis(Math.max(-1, number(oneOf(List.of(0L, InstanceSpec.NEVER_REMOVE, 2_000L, 6_000L)))))
                 .build();
+    }
+
+    /** Claims are rare enough that services keep gaining their first one and losing their last one. */
+    private ExclusiveTags exclusiveTags() {
+        return switch (tags.nextInt(featureLevel >= FeatureLevel.EXCLUSIVE_TAGS ? 8 : 200)) {
+            case 0, 1 -> ExclusiveTags.of(List.of("lead"), List.of());
+            case 2 -> ExclusiveTags.of(List.of("lead", "spare"), List.of());
+            case 3 -> ExclusiveTags.of(List.of(), List.of("lead"));
+            default -> ExclusiveTags.NONE;
+        };
     }
 
     private List<HealthCheck> checks() {
@@ -416,7 +451,10 @@ public final class RandomLog {
         InstanceKey key = key();
         WeightScope scope = oneIn(3)
                 ? new WeightScope(key.service(), key.instanceId(), "")
-                : new WeightScope(key.service(), "", oneOf(List.of("", "blue", "version=1", "version!=2")));
+                : new WeightScope(
+                        key.service(),
+                        "",
+                        oneOf(List.of("", tags.nextBoolean() ? "blue" : "lead", "version=1", "version!=2")));
         return new SetWeightOverride(
                 scope, random.nextInt(4), "why", "who", oneIn(2) ? 0 : number(1 + random.nextLong(4_000)));
     }

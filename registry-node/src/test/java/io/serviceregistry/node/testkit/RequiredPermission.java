@@ -21,6 +21,8 @@ public enum RequiredPermission {
     REGISTER,
     OPERATE,
     ADMIN,
+    /** BACKUP or ADMIN. */
+    BACKUP,
     LOCK,
     KV_READ,
     KV_WRITE,
@@ -94,6 +96,7 @@ public enum RequiredPermission {
 
     private boolean is(AccessVerb verb) {
         return switch (this) {
+            case BACKUP -> verb == AccessVerb.BACKUP || verb == AccessVerb.ADMIN;
             case RENEW -> verb == AccessVerb.REGISTER || verb == AccessVerb.LOCK;
             case INCIDENTS -> verb == AccessVerb.DISCOVER || verb == AccessVerb.OPERATE;
             case HISTORY -> verb == AccessVerb.INSPECT || verb == AccessVerb.REGISTER || verb == AccessVerb.OPERATE;

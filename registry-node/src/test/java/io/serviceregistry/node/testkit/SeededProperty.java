@@ -1,5 +1,6 @@
 package io.serviceregistry.node.testkit;
 
+import io.serviceregistry.testkit.NodeJvmCommand;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,9 +43,11 @@ public final class SeededProperty {
         }
     }
 
-    /** Returns the name of the module under test, which is the working directory. Tests of other modules also use this class. */
+    /** Returns the path of the module under test, which is the working directory. Tests of other modules also use this class. */
     private static String module() {
-        return String.valueOf(Path.of("").toAbsolutePath().getFileName());
+        return NodeJvmCommand.enclosingCheckout()
+                .relativize(Path.of("").toAbsolutePath())
+                .toString();
     }
 
     private static List<Long> seeds(int fixed) {

@@ -5,6 +5,7 @@ import io.serviceregistry.node.core.catalog.state.HostIndex;
 import io.serviceregistry.node.core.common.PersistentSortedMap;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.kv.ByteValue;
+import io.serviceregistry.node.core.kv.KeyChangeIndex;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -71,6 +72,8 @@ public final class SingleFieldVariants {
             found.accept(path, ByteValue.wrap(Arrays.copyOf(bytes.array(), bytes.size() + 1)));
         } else if (value instanceof HostIndex) {
             found.accept(path, HostIndex.EMPTY);
+        } else if (value instanceof KeyChangeIndex.Image) {
+            found.accept(path, new KeyChangeIndex(List.of()).image());
         } else if (value instanceof TreePSet<?> set) {
             found.accept(path, set.isEmpty() ? set : TreePSet.empty());
         } else if (value instanceof Enum<?> constant) {

@@ -2,10 +2,12 @@ package io.serviceregistry.node.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
@@ -28,9 +30,13 @@ import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.lock.SessionName;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.core.view.CatalogView;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -92,9 +98,34 @@ public final class StateInvariants {
                 checkInstance(instance);
                 checkChecks(instance);
             });
+            checkExclusiveTags(new CatalogView(image).views(service));
             instances += service.instances().size();
         }
         assertThat(image.instances()).isEqualTo(instances);
+    }
+
+    /** A claimed tag is shown by exactly one claimant that is UP if there is any, and by no other instance. */
+    private static void checkExclusiveTags(List<InstanceView> members) {
+        Set<String> claimed = new TreeSet<>();
+        members.forEach(
+                view -> claimed.addAll(view.instance().spec().exclusive().claimed()));
+        for (String tag : claimed) {
+            List<InstanceView> eligible = members.stream()
+                    .filter(view -> view.status() == EffectiveStatus.UP)
+                    .filter(view -> view.instance().spec().exclusive().claimed().contains(tag))
+                    .toList();
+            assertThat(members)
+                    .filteredOn(view -> String.join(",", view.instance().spec().tags())
+                            .toLowerCase(Locale.ROOT)
+                            .matches("(.*,)?" + tag + "(,.*)?"))
+                    .as("the holders of %s", tag)
+                    .hasSize(Math.min(1, eligible.size()))
+                    .allMatch(eligible::contains);
+        }
+        if (claimed.isEmpty()) {
+            assertThat(members)
+                    .allMatch(view -> view.instance().spec().exclusive().isEmpty());
+        }
     }
 
     private void checkInstance(Instance instance) {
@@ -162,11 +193,15 @@ public final class StateInvariants {
                                 require(image.leases().get(id), session).owner())
                         .isEqualTo(new SessionName(session.spec().name())));
         for (LockClaim claim : locks.claims().values()) {
-            assertThat(locks.findSession(claim.lock().namespace(), claim.sessionId()))
-                    .isPresent();
+            LockSession session = require(locks.sessions().get(claim.sessionId()), claim);
+            boolean first = locks.findFirst(claim.lock()).orElseThrow().equals(claim);
+            assertThat(session.spec().name().namespace()).isEqualTo(claim.lock().namespace());
+            assertThat(first || !session.revoked())
+                    .as("a revoked session does not wait: %s", claim)
+                    .isTrue();
             assertThat(claim.isGranted())
                     .as("only the first claim of a lock holds it: %s", claim)
-                    .isEqualTo(locks.findHolder(claim.lock()).orElseThrow().equals(claim));
+                    .isEqualTo(first && !session.revoked());
             assertThat(claim.token()).isLessThanOrEqualTo(locks.revision());
         }
     }
@@ -177,7 +212,10 @@ public final class StateInvariants {
         for (KeyValue entry : keys.entries().values()) {
             assertThat(keys.tombstones().get(entry.key())).isNull();
             assertThat(entry.modifiedRevision()).isBetween(entry.createdRevision(), keys.revision());
-            assertThat(entry.sessionId() == 0 || image.locks().sessions().containsKey(entry.sessionId()))
+            assertThat(entry.sessionId() == 0
+                            || image.locks()
+                                    .findSession(entry.key().namespace(), entry.sessionId())
+                                    .isPresent())
                     .as("the session of %s exists", entry)
                     .isTrue();
         }
@@ -236,14 +274,15 @@ public final class StateInvariants {
 
     private void checkRequests() {
         checkKeys(image.clients(), DeduplicationSession::id);
-        checkKeys(image.requests(), CompletedRequest::key);
-        for (CompletedRequest request : image.requests().values()) {
-            assertThat(image.clients()).containsKey(request.key().clientId());
+        for (CompletedRequest request : image.requests()) {
             assertThat(request.result().position().revision()).isLessThanOrEqualTo(image.revision());
             assertThat(request.result().position().logIndex()).isLessThanOrEqualTo(image.logIndex());
             assertThat(request.result().position().timeMillis()).isLessThanOrEqualTo(image.timeMillis());
         }
         for (DeduplicationSession client : image.clients().values()) {
+            client.outcomes()
+                    .forEach((sequence, stored) ->
+                            assertThat(stored.key()).isEqualTo(new CompletedRequest.Key(client.id(), sequence)));
             assertThat(client.cleanupAtMillis())
                     .as("time to look at %s", client)
                     .isGreaterThan(image.timeMillis());

@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.cluster.AdoptSettings;
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.EndDue;
@@ -15,6 +16,7 @@ import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.kernel.StateMachineKernel;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
@@ -41,16 +43,26 @@ public final class StateMachineDriver {
     private @Nullable Long wallOffsetMillis;
     private List<InstanceChange> lastChanges = List.of();
 
-    /** Returns a registry with default settings whose first leader is past its grace period. */
+    /** Returns a registry at the newest feature level, with default settings, whose first leader is past its grace period. */
     public static StateMachineDriver started() {
         return started(ClusterSettings.DEFAULT);
     }
 
-    /** Returns a registry with the given settings whose first leader is past its grace period. */
+    /** Like {@link #started()}, with the given settings. */
     public static StateMachineDriver started(ClusterSettings settings) {
+        return startedAt(FeatureLevel.NEWEST, settings);
+    }
+
+    /** Like {@link #started()}, for a test of the rules of another feature level. */
+    public static StateMachineDriver startedAt(int level) {
+        return startedAt(level, ClusterSettings.DEFAULT);
+    }
+
+    /** Like {@link #startedAt(int)}, with the given settings. */
+    public static StateMachineDriver startedAt(int level, ClusterSettings settings) {
         StateMachineDriver registry = new StateMachineDriver();
         registry.apply(new AdoptSettings(settings));
-        registry.apply(new BeginTerm(registry.term));
+        registry.applyTogether(new BeginTerm(registry.term), new RaiseFeatureLevel(registry.term, level));
         registry.advance(settings.graceMillis() + 1_000);
         return registry;
     }

@@ -13,6 +13,7 @@ import io.serviceregistry.node.core.catalog.command.CorrectShare;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.ShiftTraffic;
 import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -39,6 +40,16 @@ public final class TrafficSamples {
             new ShiftTraffic(CANARIES, 11, FIVE_PERCENT, "canary", "ana", 3_600_000L, true),
             new ShiftTraffic(CANARIES, 12, null, null, "", null, false),
             new CorrectShare(7, CANARIES, 15, FIVE_PERCENT));
+
+    public static final SetOverride HOST_DRAIN = new SetOverride(
+            InstanceGroup.first("*", "", "10.0.0.8"),
+            DeclaredInstanceStatus.DRAINING,
+            "",
+            "",
+            0,
+            List.of(),
+            false,
+            14_400_000);
 
     public static final StatusOverride GROUP_OVERRIDE = DRAIN.toOverride(0);
 
@@ -67,6 +78,9 @@ public final class TrafficSamples {
                 oneOf(random, "", "10.0.0.1", "10.0.0.2"),
                 oneOf(random, "", "zone-1"),
                 new StoredSelector(selector));
+        if (image.featureLevel() >= FeatureLevel.VACANT_HOSTS && !group.host().isEmpty() && random.nextInt(6) == 0) {
+            return new SetOverride(group, DeclaredInstanceStatus.DRAINING, "why", "who", 0, List.of(), false, lifetime);
+        }
         return switch (random.nextInt(6)) {
             case 0, 1 ->
                 new ShiftTraffic(

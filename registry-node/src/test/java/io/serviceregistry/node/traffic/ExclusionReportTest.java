@@ -23,8 +23,6 @@ import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.StoredSelector;
 import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.command.ShiftTraffic;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -33,16 +31,10 @@ import io.serviceregistry.node.testkit.RandomCatalogViews;
 import io.serviceregistry.node.testkit.SeededProperty;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ExclusionReportTest {
     private final StateMachineDriver registry = StateMachineDriver.started();
-
-    @BeforeEach
-    void raiseLevel() {
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
-    }
 
     @Test
     void exactlyTheInstancesThatCallersSkipHaveACause() {

@@ -17,10 +17,8 @@ import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
 import io.serviceregistry.node.core.catalog.command.ShiftTraffic;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualClock;
@@ -42,7 +40,6 @@ class ShareCorrectorTest {
 
     @BeforeEach
     void lead() {
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.TRAFFIC_CONTROL));
         corrector.beginTerm(registry.term(), this::view);
     }
 

@@ -15,9 +15,7 @@ import io.serviceregistry.node.core.catalog.StoredSelector;
 import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.ShiftTraffic;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.CommandOutcome;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -242,7 +240,6 @@ class SplitChangeTest {
 
     private static StateMachineDriver started() {
         StateMachineDriver driver = StateMachineDriver.started();
-        driver.apply(new RaiseFeatureLevel(driver.term(), FeatureLevel.NEWEST));
         return driver;
     }
 }

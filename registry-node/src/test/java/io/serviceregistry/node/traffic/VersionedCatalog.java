@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.api.validation.WeightValidator;
 import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.command.ShiftTraffic;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -22,10 +20,6 @@ final class VersionedCatalog {
     /** The driver checks the whole state after each command, which is too slow for large services. */
     private final RegistryState state =
             new RegistryState(StateMachineDriver.started().image());
-
-    VersionedCatalog() {
-        apply(new RaiseFeatureLevel(1, FeatureLevel.NEWEST));
-    }
 
     /** Registers the instances {@code VERSION-0}, {@code VERSION-1} and so on. */
     void register(String service, int version, int count) {

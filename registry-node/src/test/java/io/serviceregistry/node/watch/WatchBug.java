@@ -144,7 +144,10 @@ enum WatchBug {
             return new ForwardingSink(reader) {
                 @Override
                 public void send(WatchMessage message) {
-                    super.send(message instanceof Synced ? new Synced(history.newest()) : message);
+                    super.send(
+                            message instanceof Synced synced
+                                    ? new Synced(history.newest(), synced.visible())
+                                    : message);
                 }
             };
         }

@@ -1,18 +1,18 @@
 package io.serviceregistry.node.watch;
 
+import static io.serviceregistry.node.testkit.ErrorConditions.errorCode;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.Change;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.CoalescedRevisions;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -51,7 +51,6 @@ class WatchHubTest {
 
     @BeforeEach
     void registerOneInstance() {
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
         registry.apply(Fixtures.register("payments/i-1"));
         hub.onReset(view());
     }
@@ -411,15 +410,15 @@ class WatchHubTest {
     void atTheLimitCallersDisplaceTheOneWithTheMostWatchesUntilSharesAreEqual() {
         List<RecordingSink> greedy =
                 Stream.generate(() -> watchAs("greedy")).limit(10).toList();
-        assertThatExceptionOfType(TooManyWatchesException.class).isThrownBy(() -> watchAs("greedy"));
+        assertThatThrownBy(() -> watchAs("greedy")).has(errorCode(ErrorCode.TOO_MANY_WATCHES));
 
         List<RecordingSink> late =
                 Stream.generate(() -> watchAs("late")).limit(5).toList();
 
-        assertThatExceptionOfType(TooManyWatchesException.class).isThrownBy(() -> watchAs("late"));
-        assertThatExceptionOfType(TooManyWatchesException.class).isThrownBy(() -> watchAs("greedy"));
+        assertThatThrownBy(() -> watchAs("late")).has(errorCode(ErrorCode.TOO_MANY_WATCHES));
+        assertThatThrownBy(() -> watchAs("greedy")).has(errorCode(ErrorCode.TOO_MANY_WATCHES));
         assertThat(greedy)
-                .filteredOn(each -> each.end instanceof TooManyWatchesException)
+                .filteredOn(each -> errorCode(ErrorCode.TOO_MANY_WATCHES).matches(each.end))
                 .hasSize(5);
         assertThat(late).allSatisfy(each -> assertThat(each.end).isNull());
         assertThat(hub.open()).isEqualTo(10);

@@ -20,10 +20,11 @@ import java.util.function.Predicate;
 final class WatchScenario {
     private static final int STEPS = 400;
     private static final int MAX_READERS = 6;
-    private static final List<Predicate<InstanceView>> PREDICATES = List.of(
+    private static final List<Predicate<InstanceView>> HEALTH_FILTERS =
+            List.of(instance -> true, InstanceView::isOffered, instance -> instance.status() != EffectiveStatus.LAPSED);
+    private static final List<Predicate<InstanceView>> SELECTORS = List.of(
             instance -> true,
-            InstanceView::isOffered,
-            instance -> instance.status() != EffectiveStatus.LAPSED,
+            instance -> true,
             instance -> instance.instance().spec().weight() % 2 == 0,
             instance -> instance.instance().key().instanceId().hashCode() % 3 == 0);
     private static final List<List<String>> SERVICES =
@@ -110,7 +111,8 @@ final class WatchScenario {
             WatchFilter filter = new WatchFilter(
                     "default",
                     new TreeSet<>(SERVICES.get(random.nextInt(SERVICES.size()))),
-                    PREDICATES.get(random.nextInt(PREDICATES.size())));
+                    SELECTORS.get(random.nextInt(SELECTORS.size())),
+                    HEALTH_FILTERS.get(random.nextInt(HEALTH_FILTERS.size())));
             start(new VerifyingWatcher(filter, history), Optional.empty());
         }
     }

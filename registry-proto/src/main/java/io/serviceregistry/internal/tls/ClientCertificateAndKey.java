@@ -1,23 +1,17 @@
 package io.serviceregistry.internal.tls;
 
 import io.serviceregistry.internal.Certificates;
-import io.serviceregistry.internal.PrivateKeyParser;
+import java.io.EOFException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The client's certificate chain and private key for mTLS. */
 public record ClientCertificateAndKey(List<X509Certificate> chain, PrivateKey key) {
-    /** Matches an unencrypted PEM key. An encrypted key has a different label, or headers that contain a hyphen. */
-    private static final Pattern KEY = Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----([^-]*)-----END");
-
     /** Reads both files, and throws IllegalArgumentException if they are unusable. A node would abort the handshake without a reason. */
     public static ClientCertificateAndKey read(Path certificate, Path key) {
         return read(certificate, key, Instant.now());
@@ -44,17 +38,17 @@ public record ClientCertificateAndKey(List<X509Certificate> chain, PrivateKey ke
 
     private static PrivateKey readPrivateKey(PublicKey certified, Path key) {
         CredentialFile file = new CredentialFile("TLS key", key, "the certificate's key in PEM, without a password");
-        Matcher block = KEY.matcher(file.text());
-        if (!block.find()) {
-            throw file.invalid("contains no key, or an encrypted one");
-        }
+        String text = file.text();
         try {
-            byte[] bytes = Base64.getMimeDecoder().decode(Certificates.base64(block.group(2)));
-            return PrivateKeyParser.parseMatching(
-                    block.group(1) == null ? bytes : PrivateKeyParser.toPkcs8(bytes, certified), certified);
-        } catch (GeneralSecurityException | RuntimeException e) {
+            for (PemBlock block : PemBlock.findAll(text, "(?:RSA |EC )?PRIVATE KEY")) {
+                if (!block.isEncrypted()) {
+                    return block.privateKeyOf(certified);
+                }
+            }
+        } catch (EOFException | GeneralSecurityException | RuntimeException e) {
             throw file.invalid("is damaged, or does not match the certificate");
         }
+        throw file.invalid("contains no key, or an encrypted one");
     }
 
     /** Returns the certificate's subject, and never the key. */

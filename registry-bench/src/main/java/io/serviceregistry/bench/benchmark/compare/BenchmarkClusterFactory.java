@@ -72,7 +72,7 @@ final class BenchmarkClusterFactory implements AutoCloseable {
         return own(ConsulApiCluster.start(newDirectory("consul"), programs.consul()));
     }
 
-    /** Returns the JVM settings for ZooKeeper and the echo servers. Registry nodes get theirs from the launcher. */
+    /** Returns the JVM settings for the echo servers. Registry nodes get theirs from the launcher. */
     NodeJvmCommand java() {
         return NodeJvmCommand.ofCheckout(programs.checkout()).withFlags(List.of("-Xmx1g", "-XX:+UseG1GC"));
     }

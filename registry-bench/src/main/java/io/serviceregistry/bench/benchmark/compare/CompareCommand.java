@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
             "",
             "Needs etcd (Debian: etcd-server), and Consul (conda-forge: consul) for the measures consul and locks. Takes about an "
                     + "hour; nothing else should run meanwhile.",
-            "Without --quick, further rows compare with a bare gRPC echo server, a new leader and ZooKeeper."
+            "Without --quick, further rows compare with a bare gRPC echo server and a new leader."
         })
 public final class CompareCommand extends BenchmarkCommand {
     private static final Path PACKAGED_LAUNCHER = Path.of("/opt/service-registry/bin/registry-node");

@@ -11,7 +11,7 @@ package io.serviceregistry.bench.benchmark.compare;
  * @param instances the number of instances when memory and restarts are measured
  * @param restarts the number of restarts of a follower, or of an aged cluster, per system
  * @param seed the random seed
- * @param further whether the registry is also compared with a new leader, a gRPC echo server and ZooKeeper
+ * @param further whether the registry is also compared with a new leader and a gRPC echo server
  * @param mixedLoadSeconds the duration of the mixed load; registrations are measured halfway through and after it
  * @param steadyLoadSeconds the duration of the load before the steady state is measured
  * @param sustainedWriteSeconds the duration of the registrations after that, during which the heap is sampled

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** Locates the executables of the compared systems. */
-final class InstalledPrograms {
+public final class InstalledPrograms {
     private InstalledPrograms() {}
 
     /** Returns the absolute path of the first such program on the PATH, or else its path in {@code /usr/bin}, which may not exist. */
-    static Path locate(String name) {
+    public static Path locate(String name) {
         return locate(name, System.getenv().getOrDefault("PATH", ""));
     }
 

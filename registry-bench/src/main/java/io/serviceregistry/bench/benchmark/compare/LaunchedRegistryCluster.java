@@ -162,7 +162,8 @@ public final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
         }
     }
 
-    private void appendSettings(String id, String yaml) {
+    /** Adds YAML sections to the configuration of one node. */
+    public void appendSettings(String id, String yaml) {
         Unchecked.run(() -> Files.writeString(config(id), yaml, StandardOpenOption.APPEND));
     }
 

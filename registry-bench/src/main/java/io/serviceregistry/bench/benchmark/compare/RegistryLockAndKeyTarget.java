@@ -5,7 +5,6 @@ import io.grpc.Channel;
 import io.serviceregistry.bench.load.GrpcChannels;
 import io.serviceregistry.bench.load.UnaryCalls;
 import io.serviceregistry.proto.v1.AcquireLockRequest;
-import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
 import io.serviceregistry.proto.v1.LockServiceGrpc;
 import io.serviceregistry.proto.v1.OpenSessionRequest;
@@ -13,9 +12,6 @@ import io.serviceregistry.proto.v1.PutKeyRequest;
 import io.serviceregistry.proto.v1.ReleaseLockRequest;
 import io.serviceregistry.proto.v1.RequestId;
 import io.serviceregistry.proto.v1.ResponseHeader;
-import io.serviceregistry.proto.v1.StatusRequest;
-import io.serviceregistry.testkit.Polling;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -23,30 +19,23 @@ import java.util.concurrent.CompletableFuture;
 record RegistryLockAndKeyTarget(GrpcChannels channels) implements LockAndKeyTarget {
     private static final ByteString VALUE_BYTES = ByteString.copyFromUtf8(VALUE);
     private static final long WAIT_MILLIS = 15_000;
-    private static final int KEY_VALUE_FEATURE_LEVEL = 8;
 
-    /** Connects to a running cluster, and waits until each node supports locks and keys. A new cluster starts at a lower feature level. */
+    /** Connects to a running cluster. */
     static RegistryLockAndKeyTarget connect(LaunchedRegistryCluster cluster) {
-        List<String> addresses = cluster.addresses();
-        GrpcChannels channels =
-                new GrpcChannels(addresses, cluster.credentials(), BenchmarkedCluster.CONNECTIONS_PER_NODE);
-        for (int node = 0; node < addresses.size(); node++) {
-            Channel channel = channels.forIndex(node);
-            Polling.await("feature level " + KEY_VALUE_FEATURE_LEVEL, () -> {
-                var status = UnaryCalls.start(
-                        channel, AdminServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
-                return status.join().getFeatureLevel() >= KEY_VALUE_FEATURE_LEVEL;
-            });
-        }
-        return new RegistryLockAndKeyTarget(channels);
+        return new RegistryLockAndKeyTarget(
+                new GrpcChannels(cluster.addresses(), cluster.credentials(), BenchmarkedCluster.CONNECTIONS_PER_NODE));
     }
 
     @Override
     public Contender contender(int index) {
         Channel channel = channels.forIndex(index);
-        var open = OpenSessionRequest.newBuilder().setName(LOCK).setTtlMillis(BenchmarkedCluster.TTL.toMillis());
+        RequestIdSequence ids = new RequestIdSequence();
+        var open = OpenSessionRequest.newBuilder()
+                .setRequestId(ids.next())
+                .setName(LOCK)
+                .setTtlMillis(BenchmarkedCluster.TTL.toMillis());
         var opened = UnaryCalls.start(channel, LockServiceGrpc.getOpenSessionMethod(), open.build());
-        return new SessionContender(channel, opened.join().getSession().getId(), new RequestIdSequence());
+        return new SessionContender(channel, opened.join().getSession().getId(), ids);
     }
 
     @Override

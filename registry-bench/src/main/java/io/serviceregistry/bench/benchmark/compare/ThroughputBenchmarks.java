@@ -2,14 +2,11 @@ package io.serviceregistry.bench.benchmark.compare;
 
 import static io.serviceregistry.bench.benchmark.compare.LoadWorkloadFactory.MANY_CALLERS;
 
-import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadTarget.ReadMode;
 import io.serviceregistry.bench.report.PairedComparison;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
 
 /** The benchmarks that apply the same load alternately to warmed-up clusters of the registry and etcd. */
 final class ThroughputBenchmarks {
@@ -54,8 +51,6 @@ final class ThroughputBenchmarks {
             rows.addAll(ours.compareWith(
                     theirs, plan.firstWarmUpSeconds(), driver -> driver.sequentialRegistrations(registrationsRow(1))));
             if (plan.further()) {
-                rows.addAll(compareWithZooKeeper(
-                        testbed, ours, driver -> driver.registrations(warm + " (beside ZooKeeper)", MANY_CALLERS)));
                 rows.add(new FailoverBenchmark(pair, plan).newLeaderLatency());
             }
         }
@@ -111,26 +106,8 @@ final class ThroughputBenchmarks {
                     rows.addAll(ours.compareWith(
                             echoed, plan.firstWarmUpSeconds(), each -> each.lookups(name, ReadMode.LOCAL)));
                 }
-                String name = "linearizable discover (beside ZooKeeper)";
-                rows.addAll(compareWithZooKeeper(testbed, ours, each -> each.lookups(name, ReadMode.LINEARIZABLE)));
             }
             return rows;
-        }
-    }
-
-    private static List<PairedComparison> compareWithZooKeeper(
-            BenchmarkClusterFactory testbed,
-            LoadWorkloadFactory ours,
-            Function<LoadWorkloadFactory, RepeatedLoadRuns> load) {
-        if (!Files.exists(ZooKeeperCluster.PROGRAM)) {
-            testbed.print(
-                    "  ZooKeeper: SKIPPED, there is no " + ZooKeeperCluster.PROGRAM + " (Debian: libzookeeper-java)");
-            return List.of();
-        }
-        try (ZooKeeperCluster servers = ZooKeeperCluster.start(testbed);
-                var theirs = new LoadWorkloadFactory(testbed, servers, new InstanceNameGenerator("service"))) {
-            theirs.populateForLookups();
-            return ours.compareWith(theirs, testbed.plan().firstWarmUpSeconds(), load);
         }
     }
 

@@ -44,7 +44,6 @@ public final class HealthCheckBenchmarkCommand extends BenchmarkCommand {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
     private static final Duration CALL_DEADLINE = Duration.ofMinutes(3);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250); // Polling adds load to the nodes.
-    private static final int PROBE_FEATURE_LEVEL = 5;
     private static final int MAX_IN_FLIGHT = 200;
     private static final int MAX_CRASHES = 200; // Each instance has a port and a thread.
     private static final double MIB = 1 << 20;
@@ -90,7 +89,6 @@ public final class HealthCheckBenchmarkCommand extends BenchmarkCommand {
         print(environment().text());
         RegistryCluster cluster = newCluster(agent ? 1 : 3, node(), "checks:\n  allow: loopback\n");
         return runOn(cluster, () -> {
-            await("the feature level of probes", () -> cluster.status("n1").getFeatureLevel() >= PROBE_FEATURE_LEVEL);
             if (crashes > 0) {
                 print(new CrashDetectionBenchmark().run(cluster, crashes));
                 return true;

@@ -51,11 +51,6 @@ public final class HeartbeatBenchmarkCommand extends BenchmarkCommand {
                 .formatted(nodes, instances, HeavyRequests.KEY_BATCHES * HeavyRequests.KEYS_PER_BATCH));
         RegistryCluster cluster = newCluster(nodes, node(), "").withKeyValueStore();
         return runOn(cluster, () -> {
-            Polling.await(
-                    "the newest feature level",
-                    () -> cluster.ids().stream()
-                            .map(cluster::status)
-                            .allMatch(status -> status.getFeatureLevel() == status.getSupportedFeatureLevel()));
             try (GrpcChannels channels = new GrpcChannels(cluster.addresses(), 1)) {
                 HeavyRequests requests = new HeavyRequests(channels, instances);
                 sendAll(500, instances, requests::register);

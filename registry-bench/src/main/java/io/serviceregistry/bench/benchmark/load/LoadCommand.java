@@ -8,7 +8,6 @@ import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.load.LoadPhases;
 import io.serviceregistry.bench.load.LoadResult;
-import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.RegistryLoadTarget;
 import io.serviceregistry.bench.load.Workload;
 import java.io.IOException;
@@ -31,12 +30,14 @@ import picocli.CommandLine.ParameterException;
         description = {
             "Runs a workload against an existing cluster and reports throughput and latency.",
             "",
-            "The registered instances remain until their leases expire, so use a test cluster.",
+            "The instances are in the namespace " + LoadCommand.NAMESPACE + ", and are deregistered at the end.",
             "By default the load is closed-loop: each caller sends its next request when it has a"
                     + " response. With --rate it is open-loop: calls are scheduled at that rate, and latency is"
                     + " measured from the scheduled time."
         })
 public final class LoadCommand extends BenchmarkCommand {
+    static final String NAMESPACE = "registry-bench";
+
     private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127(\\.\\d+){3}|\\[::1]):\\d+");
 
     @Option(
@@ -56,8 +57,8 @@ public final class LoadCommand extends BenchmarkCommand {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "File with a token that may register and discover default/load-*. Requires --ca, except"
-                    + " on loopback.")
+            description = "File with a token that may register and discover " + NAMESPACE
+                    + "/*. Requires --ca, except on loopback.")
     private @Nullable Path tokenFile;
 
     @Option(names = "--workload", required = true, description = "One of: ${COMPLETION-CANDIDATES}.")
@@ -94,13 +95,36 @@ public final class LoadCommand extends BenchmarkCommand {
         Workload.Size size = load.size(streams, services);
         LoadPhases phases = phaseOptions.get();
         var names = new InstanceNameGenerator("load-" + Long.toString(System.currentTimeMillis(), 36));
-        try (LoadTarget target = new RegistryLoadTarget(
-                addresses, credentials(), connections, Duration.ofSeconds(ttlSeconds), Duration.ZERO, size.seed())) {
-            LoadResult result = LoadDriver.run(workload.prepare(target, size, names), rate, phases);
-            LoadReport report = new LoadReport(workload.name().toLowerCase(Locale.ROOT), result);
-            print(json ? report.json() : report.text());
+        try (var target = new RegistryLoadTarget(
+                addresses,
+                credentials(),
+                NAMESPACE,
+                connections,
+                Duration.ofSeconds(ttlSeconds),
+                Duration.ZERO,
+                size.seed())) {
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> deregister(target, names), "deregister-load"));
+            boolean removed;
+            try {
+                LoadResult result = LoadDriver.run(workload.prepare(target, size, names), rate, phases);
+                LoadReport report = new LoadReport(workload.name().toLowerCase(Locale.ROOT), result);
+                print(json ? report.json() : report.text());
+            } finally {
+                removed = deregister(target, names);
+            }
+            return removed ? 0 : 1;
         }
-        return 0;
+    }
+
+    private boolean deregister(RegistryLoadTarget target, InstanceNameGenerator names) {
+        int remaining = target.deregisterAll(names);
+        if (remaining > 0) {
+            spec.commandLine()
+                    .getErr()
+                    .println("Failed to deregister up to " + remaining + " instances in the namespace " + NAMESPACE
+                            + ". They remain until their leases expire.");
+        }
+        return remaining == 0;
     }
 
     private ClientCredentials credentials() {

@@ -17,6 +17,9 @@ import io.serviceregistry.client.InstanceUpdate;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.ServiceQuery;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.RemoveMemberRequest;
 import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.List;
@@ -146,14 +149,17 @@ final class SizeBenchmark {
 
     private void replace(String id) {
         progress.accept("replacing " + id + " with an empty node");
-        client.removeMember(id);
+        AdminCalls.of(client)
+                .call(
+                        AdminServiceGrpc.getRemoveMemberMethod(),
+                        RemoveMemberRequest.newBuilder().setNodeId(id).build());
         cluster.process(id).kill();
         cluster.wipe(id);
         cluster.start(id);
         long[] start = new long[1];
         Polling.retry("add " + id, TIMEOUT, POLL_INTERVAL, RegistryException.class, () -> {
             start[0] = System.nanoTime();
-            client.addMember(cluster.asMember(id));
+            AdminCalls.of(client).call(AdminServiceGrpc.getAddMemberMethod(), cluster.asMember(id));
         });
         awaitReady(id);
         row("a blank node until it has caught up, votes and is ready", "s", seconds(start[0]));
@@ -162,7 +168,10 @@ final class SizeBenchmark {
     private void awaitReady(String id) {
         Polling.await(id + " to become ready", TIMEOUT, POLL_INTERVAL, () -> {
             try {
-                return client.status(cluster.address(id)).ready();
+                return AdminCalls.of(client)
+                        .at(cluster.address(id))
+                        .call(AdminServiceGrpc.getStatusMethod())
+                        .getReady();
             } catch (RegistryException e) {
                 return false;
             }

@@ -9,13 +9,14 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.serviceregistry.testkit.Unchecked;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
  * An xDS client that subscribes as gRPC does: to the listener of a service, then to its cluster, and then to its endpoints. It acknowledges
  * every response, but does not parse the resources, because a thousand clients share the machine with the nodes.
  */
-public final class SimulatedXdsClient extends ClientCall.Listener<byte[]> {
+public final class SimulatedXdsClient extends ClientCall.Listener<byte[]> implements AutoCloseable {
     private static final MethodDescriptor<byte[], byte[]> METHOD = MethodDescriptor.newBuilder(
                     new ByteArrayMarshaller(), new ByteArrayMarshaller())
             .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
@@ -37,6 +38,8 @@ public final class SimulatedXdsClient extends ClientCall.Listener<byte[]> {
     private final ByteString service;
     private final ChangeArrivals arrivals;
     private ByteString endpointsVersion = ByteString.EMPTY;
+    private volatile byte[] firstEndpoints = new byte[0];
+    private boolean closed;
 
     private SimulatedXdsClient(int number, ClientCall<byte[], byte[]> call, String service, ChangeArrivals arrivals) {
         this.number = number;
@@ -45,17 +48,32 @@ public final class SimulatedXdsClient extends ClientCall.Listener<byte[]> {
         this.arrivals = arrivals;
     }
 
-    /** Starts a client, which runs until its channel is shut down. */
-    public static void start(int number, Channel channel, String service, ChangeArrivals arrivals) {
+    /** Starts a client, which runs until it is closed or its channel is shut down. */
+    public static SimulatedXdsClient start(int number, Channel channel, String service, ChangeArrivals arrivals) {
         ClientCall<byte[], byte[]> call = channel.newCall(METHOD, CallOptions.DEFAULT);
         SimulatedXdsClient client = new SimulatedXdsClient(number, call, service, arrivals);
         call.start(client, new Metadata());
         client.subscribe(LISTENER);
         call.request(1); // Only now, because a response must not send on the call at the same time.
+        return client;
+    }
+
+    /** Returns the bytes of the first response with endpoints as Latin-1 text, once the client has synced. */
+    public String firstEndpoints() {
+        return new String(firstEndpoints, StandardCharsets.ISO_8859_1);
     }
 
     @Override
-    public void onMessage(byte[] message) {
+    public synchronized void close() {
+        closed = true;
+        call.cancel("closed", null);
+    }
+
+    @Override
+    public synchronized void onMessage(byte[] message) {
+        if (closed) {
+            return;
+        }
         UnknownFieldSet response = Unchecked.get(() -> UnknownFieldSet.parseFrom(message));
         ByteString type = read(response, TYPE_URL);
         ByteString version = read(response, VERSION);
@@ -64,6 +82,7 @@ public final class SimulatedXdsClient extends ClientCall.Listener<byte[]> {
             subscribe(type.equals(LISTENER) ? CLUSTER : ENDPOINTS);
         } else if (endpointsVersion.isEmpty()) {
             endpointsVersion = version;
+            firstEndpoints = message;
             arrivals.onSynced();
         } else if (!version.equals(endpointsVersion)) {
             endpointsVersion = version;

@@ -2,16 +2,11 @@ package io.serviceregistry.bench.benchmark.visibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import io.serviceregistry.bench.cluster.RaftRoleSnapshot.Node;
 import io.serviceregistry.bench.report.LatencyHistogram;
-import io.serviceregistry.bench.report.RunEnvironment;
-import io.serviceregistry.node.testkit.ReleasedNames;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class VisibilityReportTest {
@@ -68,17 +63,6 @@ class VisibilityReportTest {
         assertThat(errors.violations())
                 .containsExactly(new GuaranteeViolation("Reliable", "the watch on n1 did not tell of i-1"));
         assertThat(errors.failures()).containsExactly(Map.entry("WATCH_ENDED_UNAVAILABLE", 1L));
-    }
-
-    @Test
-    void everyReleasedKeyOfTheJsonIsWritten() throws Exception {
-        errors.addViolation("Linearizable", "a read did not show i-7");
-        errors.addFailure("OVERLOADED");
-        RunEnvironment environment = new RunEnvironment("today", "abc", 2, 0.5, "Linux", "17", "ext4");
-        SortedSet<String> today = new TreeSet<>();
-        ReleasedNames.addKeys(
-                "visible: ", new ObjectMapper().readTree(report(List.of(NONE)).json(environment)), today);
-        ReleasedNames.assertKept("json-of-visible.txt", today);
     }
 
     private VisibilityReport report(List<LatencyHistogram.Summary> expiries) {

@@ -32,12 +32,15 @@ final class AgentApiRoutes {
     private static final Pattern INSTANCES = Pattern.compile("/v1/instances/?");
     private static final Pattern INSTANCE =
             Pattern.compile("/v1/instances/([^/]+)/([^/]+)(?:(/drain)|/checks/([^/]+))?/?");
-    private static final List<String> PARAMETERS = List.of("namespace", "after", "wait", "cluster", "failover");
+    private static final List<String> PARAMETERS =
+            List.of("namespace", "after", "wait", "cluster", "failover", "passing");
 
     private final Agent agent;
     private final ServiceViewCache views;
+    private final String defaultNamespace;
 
-    AgentApiRoutes(Agent agent, ServiceViewCache views) {
+    AgentApiRoutes(Agent agent, ServiceViewCache views, String defaultNamespace) {
+        this.defaultNamespace = defaultNamespace;
         this.agent = agent;
         this.views = views;
     }
@@ -55,14 +58,15 @@ final class AgentApiRoutes {
             throw new DefinitionException(
                     LOCATION, "parameters " + uri.parameters().keySet() + " (expected: of " + PARAMETERS + ')');
         }
-        YamlValue namespace = parameter(uri, "namespace", InstanceKey.DEFAULT_NAMESPACE);
+        YamlValue namespace = parameter(uri, "namespace", defaultNamespace);
         Matcher service = SERVICE.matcher(uri.rawPath());
         Matcher instance = INSTANCE.matcher(uri.rawPath());
         if (method.equals("GET") && service.matches()) {
             return discover(namespace, segment("service", service.group(1)), uri);
         }
-        if (!cluster(uri).equals(ClusterChoice.DEFAULT)) {
-            throw new DefinitionException(LOCATION, "cluster and failover apply only to GET /v1/services/SERVICE");
+        if (!cluster(uri).equals(ClusterChoice.DEFAULT) || passingOnly(uri)) {
+            throw new DefinitionException(
+                    LOCATION, "cluster, failover and passing apply only to GET /v1/services/SERVICE");
         }
         if (method.equals("GET") && INSTANCES.matcher(uri.rawPath()).matches()) {
             return listInstances().asFuture();
@@ -84,12 +88,18 @@ final class AgentApiRoutes {
 
     private CompletableFuture<AgentResponse> discover(YamlValue namespace, YamlValue service, QueryStringDecoder uri) {
         String after = parameter(uri, "after", "").text();
+        ViewQuery query = ViewQuery.of(service.name(DefinitionReader.MAX_NAME))
+                .inNamespace(namespace.name(DefinitionReader.MAX_NAME));
         return views.discover(
-                ViewQuery.of(service.name(DefinitionReader.MAX_NAME))
-                        .inNamespace(namespace.name(DefinitionReader.MAX_NAME)),
+                passingOnly(uri) ? query.withPassingOnly() : query,
                 cluster(uri),
                 after,
                 parameter(uri, "wait", after.isEmpty() ? "5s" : "30s").duration(Duration.ZERO, MAX_WAIT));
+    }
+
+    private static boolean passingOnly(QueryStringDecoder uri) {
+        YamlValue passing = parameter(uri, "passing", "false");
+        return passing.text().isEmpty() || passing.flag();
     }
 
     /** Returns the cluster that the parameters select. The value of {@code failover} is a flag, or the minimum of healthy instances. */

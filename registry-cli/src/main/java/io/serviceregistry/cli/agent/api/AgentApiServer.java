@@ -2,18 +2,11 @@ package io.serviceregistry.cli.agent.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -22,9 +15,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.stream.ChunkedStream;
 import io.netty.handler.stream.ChunkedWriteHandler;
-import io.netty.handler.timeout.ReadTimeoutException;
 import io.netty.handler.timeout.ReadTimeoutHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.serviceregistry.cli.agent.Agent;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
@@ -44,16 +35,12 @@ import org.jspecify.annotations.Nullable;
  * cancelled when its connection closes.
  */
 public final class AgentApiServer implements AutoCloseable {
-    static final int MAX_CONNECTIONS = 1_024;
-
     private static final int CHUNK_BYTES = 16 << 10;
     private static final byte[] NO_INSTANCES = {};
     private static final long IDLE_TIMEOUT_SECONDS =
             AgentApiRoutes.MAX_WAIT.plusMinutes(1).toSeconds();
 
-    private final EventLoopGroup eventLoop =
-            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("agent-api", true), NioIoHandler.newFactory());
-    private final AgentListenAddresses addresses;
+    private final AgentListener listener;
     private final BrowserRequestGuard guard;
     private final AgentApiRoutes routes;
     private final Consumer<String> warnings;
@@ -61,40 +48,24 @@ public final class AgentApiServer implements AutoCloseable {
     /** Connections whose response is not fully written, oldest first, each with the shared encoded instances that it retains. */
     private final Map<Channel, byte[]> unread = new LinkedHashMap<>();
 
-    private int connections;
-
     /** Creates the server. If {@code token} is not null, requests must present it as a bearer token. */
     public AgentApiServer(
             Agent agent,
             RegistryClient client,
+            String defaultNamespace,
             AgentListenAddresses addresses,
             @Nullable String token,
             Consumer<String> warnings) {
         this.warnings = warnings;
-        this.addresses = addresses;
+        listener = new AgentListener("API", "agent-api", addresses, warnings);
         guard = new BrowserRequestGuard(addresses, token);
-        routes = new AgentApiRoutes(agent, new ServiceViewCache(client, eventLoop));
+        routes = new AgentApiRoutes(agent, new ServiceViewCache(client, listener.loop()), defaultNamespace);
     }
 
     /** Binds to the given port, or to a free port if it is 0, and returns the URLs for the log. */
     public String listen(int port) {
-        ServerBootstrap server = new ServerBootstrap()
-                .group(eventLoop)
-                .channel(NioServerSocketChannel.class)
-                .childHandler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        channel.pipeline()
-                                .addLast(
-                                        new ReadTimeoutHandler(IDLE_TIMEOUT_SECONDS, TimeUnit.SECONDS),
-                                        new HttpServerCodec(),
-                                        new LimitedRequestAggregator(),
-                                        new ChunkedWriteHandler(),
-                                        new Connection());
-                    }
-                });
         try {
-            return addresses.bind(server, port);
+            return listener.listen(port, this::setUp);
         } catch (IOException e) {
             throw new CliException(CliExitCode.FAILED, "PORT_BUSY", "--api-port " + port + ": " + e.getMessage());
         }
@@ -102,7 +73,17 @@ public final class AgentApiServer implements AutoCloseable {
 
     @Override
     public void close() {
-        var unused = eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        listener.close();
+    }
+
+    private void setUp(Channel channel) {
+        channel.pipeline()
+                .addLast(
+                        new ReadTimeoutHandler(IDLE_TIMEOUT_SECONDS, TimeUnit.SECONDS),
+                        new HttpServerCodec(),
+                        new LimitedRequestAggregator(),
+                        new ChunkedWriteHandler(),
+                        new Connection());
     }
 
     private final class Connection extends SimpleChannelInboundHandler<FullHttpRequest> {
@@ -110,20 +91,19 @@ public final class AgentApiServer implements AutoCloseable {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            if (++connections > MAX_CONNECTIONS) {
+            if (listener.hasTooManyConnections()) {
                 send(
                         context,
                         AgentResponse.error(
                                 503,
                                 "TOO_MANY_CONNECTIONS",
-                                "the agent accepts at most " + MAX_CONNECTIONS + " connections"),
+                                "the agent accepts at most " + AgentListener.MAX_CONNECTIONS + " connections"),
                         false);
             }
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            connections--;
             inFlight.cancel(false);
         }
 
@@ -156,12 +136,7 @@ public final class AgentApiServer implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            if (!(cause instanceof IOException
-                    || cause instanceof ReadTimeoutException
-                    || cause instanceof PrematureChannelClosureException)) {
-                warnings.accept("Closed a connection to the API after an error: " + cause);
-            }
-            var unused = context.close();
+            listener.closeAfterError(context.channel(), cause);
         }
     }
 

@@ -49,7 +49,7 @@ public final class AgentListenAddresses {
     }
 
     /** Binds one port on all addresses, or a free port if it is 0. Returns the URLs for the log. */
-    public String bind(ServerBootstrap server, int port) throws IOException {
+    String bind(ServerBootstrap server, int port) throws IOException {
         // A wildcard address includes the others, and cannot be bound beside them.
         List<InetAddress> needed = addresses.stream()
                 .filter(InetAddress::isAnyLocalAddress)

@@ -6,7 +6,6 @@ import io.serviceregistry.cli.output.json.InstanceJson;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.ErrorReason;
-import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.ServiceSnapshot;
@@ -15,7 +14,6 @@ import io.serviceregistry.client.ViewChange;
 import io.serviceregistry.client.ViewListener;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchState;
-import io.serviceregistry.internal.TrafficRule;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -36,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceViewCache {
     /** Maximum number of cached views. Equals the connection limit, so a view without a waiting request can always be evicted (LRU). */
-    private static final int MAX_VIEWS = AgentApiServer.MAX_CONNECTIONS;
+    private static final int MAX_VIEWS = AgentListener.MAX_CONNECTIONS;
 
     private static final Set<ErrorReason> NOT_LINKED =
             Set.of(ErrorReason.UNKNOWN_CLUSTER, ErrorReason.NAMESPACE_NOT_MIRRORED);
@@ -184,7 +182,7 @@ final class ServiceViewCache {
         @SuppressWarnings("ReferenceEquality") // snapshots are immutable, and equals() costs as much as encoding
         private byte[] instancesOf(ServiceSnapshot snapshot) {
             if (snapshot != encodedSnapshot) {
-                encoded = TrafficRule.select(snapshot.healthy(), Instance::held).stream()
+                encoded = snapshot.healthy().stream()
                         .map(instance -> InstanceJson.of(instance).toString())
                         .collect(Collectors.joining(",", "[", "]"))
                         .getBytes(StandardCharsets.UTF_8);

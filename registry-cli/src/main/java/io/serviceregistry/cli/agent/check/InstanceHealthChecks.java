@@ -36,7 +36,7 @@ public final class InstanceHealthChecks {
     /**
      * Replaces the running health checks with those of a definition. An unchanged check keeps running. An edited check starts from its last
      * result, unless the endpoints have changed. If the instance's process has restarted, all checks restart and their initial status is
-     * reported immediately.
+     * reported immediately. A check with tags passes only after a probe of its own, unless the service reports its result.
      *
      * @param inherited results saved by the previous agent process, used as the initial results of the checks with the same names
      */
@@ -59,7 +59,7 @@ public final class InstanceHealthChecks {
                 Check first = previous == null || moved
                         ? saved.orElse(new Check(check.name(), check.initial(), NO_RESULT))
                         : previous.result(nowNanos);
-                next.put(check.name(), new ActiveCheck(check, group, first, restarted || saved.isPresent(), nowNanos));
+                next.put(check.name(), new ActiveCheck(check, group, first, restarted, saved.isPresent(), nowNanos));
             }
         }
         incarnation = instance.incarnation();
@@ -75,12 +75,13 @@ public final class InstanceHealthChecks {
 
     /**
      * Returns true if the instance is critical only because checks have no result yet. Reporting that would make a healthy instance briefly
-     * DOWN.
+     * DOWN, or cost it a tag.
      */
     public boolean awaitsFirstResult(long nowNanos) {
         return checks.values().stream().anyMatch(check -> check.awaitsFirstResult(nowNanos))
                 && checks.values().stream()
                         .allMatch(check -> check.awaitsFirstResult(nowNanos)
+                                || !check.definition.decidesHealth()
                                 || check.result(nowNanos).status() != CheckStatus.CRITICAL);
     }
 
@@ -111,12 +112,22 @@ public final class InstanceHealthChecks {
         /** The time when the check started or, for a TTL check, when the service last reported, in nanoseconds. */
         private long sinceNanos;
 
-        ActiveCheck(CheckDefinition definition, ProbeGroup group, Check first, boolean reportFirst, long nowNanos) {
+        ActiveCheck(
+                CheckDefinition definition,
+                ProbeGroup group,
+                Check first,
+                boolean restarted,
+                boolean saved,
+                long nowNanos) {
             this.definition = definition;
-            this.first = first;
-            this.reportFirst = reportFirst;
+            // The role may have changed since that result. The previous registration keeps its tags until the probe.
+            boolean unproven = first.status() == CheckStatus.PASSING && !definition.decidesHealth() && !isTtlCheck();
+            this.first = unproven ? new Check(definition.name(), CheckStatus.CRITICAL, NO_RESULT) : first;
+            this.reportFirst = restarted || (saved && !unproven);
             this.sinceNanos = nowNanos;
-            this.stopAction = checker.start(definition, group, first.status(), this::onResult);
+            // One success confirms a passing result, because the previous lease may not last for several intervals.
+            Check start = definition.schedule().successes() > 1 ? first : this.first;
+            this.stopAction = checker.start(definition, group, start.status(), this::onResult);
         }
 
         void onResult(ProbeResult finding) {

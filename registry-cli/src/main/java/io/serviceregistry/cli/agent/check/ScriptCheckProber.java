@@ -6,7 +6,6 @@ import io.serviceregistry.checks.HealthProber;
 import io.serviceregistry.checks.ProbeFuture;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.cli.definition.CheckKind;
-import io.serviceregistry.cli.process.ChildSignalMask;
 import io.serviceregistry.internal.SystemErrors;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -106,7 +105,7 @@ final class ScriptCheckProber implements HealthProber {
                 .redirectError(ProcessBuilder.Redirect.DISCARD); // bash's job control messages
         builder.command().addAll(command.arguments());
         builder.environment().keySet().removeIf(name -> name.startsWith("REGISTRY_")); // hides the agent's token
-        Process process = ChildSignalMask.start(builder);
+        Process process = builder.start();
         try (InputStream stdout = process.getInputStream()) {
             String output = readOutput(stdout, process, probe);
             if (process.isAlive()) {

@@ -15,8 +15,10 @@ import io.serviceregistry.client.CheckStatus;
 import io.serviceregistry.internal.output.LogRateLimiter;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -25,10 +27,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the agent's Consul node. Three threads block independently of each other: one changes the local state and writes it to the catalog,
  * one sends heartbeats, and one finds the registry's nodes. Thread-safe.
+ *
+ * <p>The registry has one Consul node per namespace, so the agent of the default namespace, the host, starts
+ * {@linkplain ConsulNamespaceAgents another one} for each other namespace in which it has services.
  */
 public final class ConsulAgent {
     private static final long TICK_MILLIS = 100;
@@ -46,7 +52,7 @@ public final class ConsulAgent {
     private final ScheduledExecutorService heartbeatThread = thread("consul-heartbeat");
     private final ScheduledExecutorService finderThread = thread("consul-members");
     private final CompletableFuture<Boolean> firstHeartbeat = new CompletableFuture<>();
-    private final AtomicBoolean unsaved = new AtomicBoolean();
+    private final AtomicBoolean unsaved = new AtomicBoolean(true);
 
     private final ConsulAgentOptions options;
     private final AgentIdentity identity;
@@ -59,11 +65,18 @@ public final class ConsulAgent {
     private final ConsulAgentWrites writes;
     private final ConsulNodeHeartbeat heartbeat;
     private final RejectedRegistrationLog rejections;
+    private final ConsulUpstream upstream;
+    private final @Nullable ConsulAgent host;
+    private final ConsulNamespaceAgents namespaces;
     private volatile ConsulAgentConfig config;
     private volatile String address = "";
     private volatile boolean stopping;
     private volatile long syncedNanos;
 
+    private volatile ConsulReply lastHeartbeat = ConsulReply.OK;
+    private List<LocalConsulCheck> hostChecks = List.of(); // confined to the sync thread
+    private boolean hostInMaintenance; // confined to the sync thread
+    private String saveError = ""; // confined to the sync thread
     private int heartbeatStatus; // confined to the heartbeat thread
     private long nextFindNanos; // confined to the finder thread
 
@@ -74,6 +87,28 @@ public final class ConsulAgent {
             AgentCheckRunner checks,
             CliClock clock,
             Consumer<String> log) {
+        this(
+                options,
+                config,
+                upstream,
+                new LocalConsulState(checks, upstream, upstream.consulNode(), clock),
+                options.dataDirectory(),
+                clock,
+                log,
+                null);
+    }
+
+    private ConsulAgent(
+            ConsulAgentOptions options,
+            ConsulAgentConfig config,
+            ConsulUpstream upstream,
+            LocalConsulState state,
+            Path folder,
+            CliClock clock,
+            Consumer<String> log,
+            @Nullable ConsulAgent host) {
+        this.upstream = upstream;
+        this.host = host;
         this.options = options;
         this.config = config;
         this.identity = upstream.identity();
@@ -81,43 +116,104 @@ public final class ConsulAgent {
         this.log = log;
         this.nextFindNanos = clock.monotonicNanos();
         this.syncedNanos = clock.monotonicNanos();
-        state = new LocalConsulState(checks, upstream, upstream.consulNode(), clock);
-        stateFile = new ConsulAgentStateFile(
-                options.dataDirectory().resolve("consul-node-" + state.node() + ".json"), clock);
-        catalog = new ConsulCatalogWriter(upstream, options.ttl(), log);
+        this.state = state;
+        stateFile = new ConsulAgentStateFile(folder, state.node(), clock);
+        catalog = new ConsulCatalogWriter(upstream, state.namespace(), options.ttl(), log);
         antiEntropy =
                 new ConsulAntiEntropy(state, catalog, clock, options.ttl().multipliedBy(TTLS_PER_COMPARISON), log);
         writes = new ConsulAgentWrites(
                 state, catalog, antiEntropy, identity, options.remoteScripts() || config.remoteScripts());
-        heartbeat = new ConsulNodeHeartbeat(upstream, clock, options.ttl());
+        heartbeat = new ConsulNodeHeartbeat(upstream, state.namespace(), clock, options.ttl());
         rejections = new RejectedRegistrationLog(new LogRateLimiter(clock::monotonicNanos), log);
+        namespaces = host == null ? new ConsulNamespaceAgents(this, folder, log) : host.namespaces;
     }
 
     /**
      * Loads the definitions and the saved state, and starts the threads. Writes wait until then.
      *
-     * @throws IOException if the state file is damaged or cannot be written
+     * @param apiPort the configured port of the agent's Consul API, or -1 if it is off
+     * @throws IOException if the state file cannot be read, or its folder is not writable
      * @throws DefinitionException if checks would present the agent's certificate for the registry
      */
-    public void start(UpstreamNodeFinder finder) throws IOException {
+    public void start(UpstreamNodeFinder finder, int apiPort) throws IOException {
+        Optional<String> formerName;
         try {
-            Files.createDirectories(options.dataDirectory());
+            formerName = stateFile.open(apiPort);
             apply(config);
             stateFile.restore(state, options.remoteScripts() || config.remoteScripts(), log);
             writes.define(config); // a check in a file may belong to a restored service
             antiEntropy.onLoaded();
-            stateFile.save(state);
         } catch (IOException e) {
-            throw new IOException(
-                    stateFile + ": "
-                            + (e instanceof FileSystemException ? e.getClass().getSimpleName() : e.getMessage()),
-                    e);
+            throw new IOException(stateFile + ": " + describe(e), e);
         }
-        every(finderThread, FIND_RETRY_MILLIS, () -> findNodes(finder));
+        if (host == null) {
+            every(finderThread, FIND_RETRY_MILLIS, () -> findNodes(finder));
+            namespaces.start(firstHeartbeat, finder, apiPort);
+        }
         // Queued behind the first search, which determines the default address.
         finderThread.execute(() -> scheduleHeartbeat(finder, Duration.ZERO));
         every(syncThread, TICK_MILLIS, this::tick);
         every(syncThread, SAVE_MILLIS, this::saveIfChanged);
+        formerName.ifPresent(name -> {
+            log.accept("Consul node " + state.node() + " continues with the saved state of " + name);
+            removeFormerNode(name);
+        });
+    }
+
+    /** Returns the agents of all namespaces. */
+    public ConsulNamespaceAgents namespaces() {
+        return namespaces;
+    }
+
+    /** Returns an agent for another namespace of this node, which is not started. */
+    ConsulAgent newNamespace(String namespace, Path folder) {
+        return new ConsulAgent(
+                options,
+                config,
+                upstream,
+                state.newNamespace(namespace),
+                folder,
+                clock,
+                line -> log.accept("Namespace " + namespace + ": " + line),
+                this);
+    }
+
+    ConsulAgentConfig config() {
+        return config;
+    }
+
+    LocalConsulState state() {
+        return state;
+    }
+
+    /** Returns the registry's reply to the last heartbeat, if it has rejected that. Blocks until the first one. */
+    Optional<ConsulReply> findRejection() {
+        firstHeartbeat.join();
+        return Optional.of(lastHeartbeat).filter(reply -> !reply.isOk() && !reply.isUnavailable());
+    }
+
+    /** Takes over a configuration that the host has read. */
+    CompletableFuture<ConsulReply> define(ConsulAgentConfig next) {
+        return write(unused -> apply(next));
+    }
+
+    /**
+     * Removes the node from this namespace, stops and deletes the state, if no service is left. Blocks, and returns true if it has
+     * stopped.
+     */
+    boolean stopIfEmpty() throws IOException {
+        if (!state.services().isEmpty() || !firstHeartbeat.isDone()) {
+            return false;
+        }
+        boolean rejected = findRejection().isPresent();
+        if (!rejected
+                && !(catalog.isAvailable()
+                        && leave(ConsulCredential.AGENT).join().isOk())) {
+            return false;
+        }
+        stop(false);
+        stateFile.delete();
+        return true;
     }
 
     /** Returns a new reader, which keeps its own record of what callers may see. */
@@ -149,14 +245,12 @@ public final class ConsulAgent {
         return onSyncThread(() -> {
             change.accept(writes);
             antiEntropy.sync();
-            try {
-                stateFile.save(state);
-                return ConsulReply.OK;
-            } catch (IOException e) {
-                unsaved.set(true);
-                return new ConsulReply(
-                        500, "The change is in effect, but cannot be saved in " + stateFile + ": " + e.getMessage());
-            }
+            unsaved.set(true);
+            saveIfChanged();
+            return saveError.isEmpty()
+                    ? ConsulReply.OK
+                    : new ConsulReply(
+                            500, "The change is in effect, but cannot be saved in " + stateFile + ": " + saveError);
         });
     }
 
@@ -182,15 +276,16 @@ public final class ConsulAgent {
     /** Reads the configuration files again. If one is invalid, nothing changes. */
     public CompletableFuture<ConsulReply> reload() {
         return write(unused -> {
-            try {
-                ConsulAgentConfig next = options.readConfig();
-                options.requireLostSettingsAllowed(next);
-                apply(next);
-            } catch (DefinitionException e) {
-                log.accept("Keeping the previous Consul configuration: " + e.getMessage());
-                throw new ConsulRequestException(500, "Failed to reload the configuration: " + e.getMessage());
-            }
-        });
+                    try {
+                        ConsulAgentConfig next = options.readConfig();
+                        options.requireLostSettingsAllowed(next);
+                        apply(next);
+                    } catch (DefinitionException e) {
+                        log.accept("Keeping the previous Consul configuration: " + e.getMessage());
+                        throw new ConsulRequestException(500, "Failed to reload the configuration: " + e.getMessage());
+                    }
+                })
+                .thenCompose(reply -> reply.isOk() ? namespaces.define() : CompletableFuture.completedFuture(reply));
     }
 
     /** Removes the node and its services from the catalog for good, if the caller has the permission. The saved state remains. */
@@ -199,6 +294,9 @@ public final class ConsulAgent {
             writes.authorize("", ConsulCredential.AGENT, caller);
             ConsulReply reply = heartbeat.leave(caller);
             stopping |= reply.isOk();
+            if (stopping && host == null) {
+                namespaces.leave();
+            }
             return reply;
         });
     }
@@ -206,13 +304,15 @@ public final class ConsulAgent {
     /** Stops the agent. Unless it restarts, the node leaves the catalog as {@code leave_on_terminate} says. */
     public void stop(boolean restarts) {
         stopping = true;
+        CompletableFuture<Void> others =
+                host == null ? namespaces.stop(restarts) : CompletableFuture.completedFuture(null);
         finderThread.shutdown();
         heartbeatThread.shutdown();
         CompletableFuture.runAsync(
                         () -> {
                             saveIfChanged();
-                            if (restarts) {
-                                var unused = heartbeat.send(config, address); // gives the next process a full TTL
+                            if (restarts) { // gives the next process a full TTL
+                                var unused = heartbeat.send(config, address, nodeId());
                             } else if (config.leaveOnTerminate()) {
                                 ConsulReply reply = heartbeat.leave(ConsulCredential.AGENT);
                                 log.accept("Consul node " + state.node()
@@ -223,6 +323,12 @@ public final class ConsulAgent {
                 .completeOnTimeout(null, restarts ? 3 : 10, TimeUnit.SECONDS)
                 .join();
         syncThread.shutdown();
+        others.join();
+        try {
+            stateFile.close();
+        } catch (IOException e) {
+            log.accept("Cannot unlock " + stateFile + ": " + e.getMessage());
+        }
     }
 
     private void apply(ConsulAgentConfig next) {
@@ -235,7 +341,7 @@ public final class ConsulAgent {
         config = next;
         state.setTls(next.checkTls().toProbeTls());
         writes.define(next);
-        if (!options.configPaths().isEmpty()) {
+        if (host == null && !options.configPaths().isEmpty()) {
             next.warnings().forEach(warning -> log.accept("warning: " + warning));
             log.accept("Read the Consul configuration; services: "
                     + next.services().size() + ", checks: " + next.checks().size());
@@ -255,7 +361,29 @@ public final class ConsulAgent {
                 syncThread);
     }
 
+    private String nodeId() {
+        return host == null ? stateFile.nodeId() : host.nodeId();
+    }
+
+    /** Has the catalog drop the checks and the maintenance mode that the host no longer has. Anti-entropy writes new ones by itself. */
+    private void followHost() {
+        if (hostChecks.stream()
+                .anyMatch(check -> state.findCheck(check.definition.id()).isEmpty())) {
+            antiEntropy.requestComparison();
+        }
+        hostChecks = state.checksOf("");
+        boolean inMaintenance = state.nodeMaintenance() != null;
+        if (hostInMaintenance && !inMaintenance) {
+            antiEntropy.forgetMaintenance("");
+        }
+        hostInMaintenance = inMaintenance;
+    }
+
     private void tick() {
+        if (host != null) {
+            followHost();
+        }
+
         // A TTL that ends before the next tick gets a sync of its own, so that the catalog does not show the check as
         // passing meanwhile.
         state.checks().stream()
@@ -271,7 +399,7 @@ public final class ConsulAgent {
                 state.findService(check.definition.serviceId()).ifPresent(service -> {
                     log.accept("Deregistering service " + service.id() + ", because " + check.definition
                             + " has been critical for too long");
-                    writes.remove(service);
+                    writes.removeCritical(service, check);
                     unsaved.set(true);
                 });
             }
@@ -280,14 +408,46 @@ public final class ConsulAgent {
         syncedNanos = clock.monotonicNanos();
     }
 
+    /** Saves the state. After a failure it stays unsaved, so the next call tries again. */
     private void saveIfChanged() {
-        try {
-            if (unsaved.getAndSet(false)) {
-                stateFile.save(state);
-            }
-        } catch (IOException e) {
-            log.accept("Cannot write " + stateFile + ": " + e.getMessage());
+        if (!unsaved.getAndSet(false)) {
+            return;
         }
+        String error = "";
+        try {
+            stateFile.save(state);
+        } catch (IOException e) {
+            unsaved.set(true);
+            error = describe(e);
+        }
+        if (!error.equals(saveError)) {
+            log.accept(
+                    error.isEmpty() ? "Saved " + stateFile : "Cannot write " + stateFile + ": " + error + "; retrying");
+        }
+        saveError = error;
+    }
+
+    private static String describe(IOException failure) {
+        String reason = failure instanceof FileSystemException e ? e.getReason() : failure.getMessage();
+        return Objects.requireNonNullElse(reason, failure.getClass().getSimpleName());
+    }
+
+    /**
+     * Removes the node that the host had before it was renamed, once that has had time to fail. If it is still alive then, it belongs to
+     * another host, such as the original of a clone.
+     */
+    private void removeFormerNode(String name) {
+        Runnable attempt = () -> {
+            if (catalog.removeIfFailed(name)) {
+                log.accept("Removed the former Consul node " + name);
+            } else if (!catalog.isAvailable()) {
+                removeFormerNode(name);
+            }
+        };
+        var unused = syncThread.schedule(
+                guarded(attempt),
+                options.ttl().multipliedBy(TTLS_PER_COMPARISON).toMillis(),
+                TimeUnit.MILLISECONDS);
     }
 
     private void scheduleHeartbeat(UpstreamNodeFinder finder, Duration delay) {
@@ -311,8 +471,11 @@ public final class ConsulAgent {
         }
         String configured = options.address().isEmpty() ? config.address() : options.address();
         address = configured.isEmpty() ? finder.localAddress() : configured;
+        if (host == null && stateFile.updateNodeId(address)) {
+            unsaved.set(true);
+        }
         identity.reloadToken();
-        heartbeat.send(config, address).ifPresent(reply -> {
+        heartbeat.send(config, address, nodeId()).ifPresent(reply -> {
             if (!catalog.isAvailable()) {
                 antiEntropy.requestComparison();
             }
@@ -322,6 +485,7 @@ public final class ConsulAgent {
                         + (reply.isOk() ? " is registered" : " cannot send its heartbeat: " + reply));
             }
             heartbeatStatus = reply.status();
+            lastHeartbeat = reply;
             firstHeartbeat.complete(true);
         });
     }
@@ -356,7 +520,7 @@ public final class ConsulAgent {
         };
     }
 
-    private static ScheduledExecutorService thread(String name) {
+    static ScheduledExecutorService thread(String name) {
         return Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory(name, true));
     }
 }

@@ -66,7 +66,7 @@ public final class ConsulAgentReads {
 
     /** Notes what the registry has shown to a caller. {@code current} is false if the registry may lack changes of the agent. */
     public void onShown(ConsulAgentQuery query, JsonNode response, boolean current) {
-        if (query.kind() == ConsulAgentQuery.Kind.SERVICES && !query.filtered()) {
+        if (query.kind() == ConsulAgentQuery.Kind.SERVICES) {
             shown.removeAll(query.caller());
         }
         Stream<JsonNode> names = switch (query.kind()) {
@@ -97,7 +97,7 @@ public final class ConsulAgentReads {
         return !services.isEmpty() && services.stream().allMatch(service -> maySee(query.caller(), service));
     }
 
-    /** Serves a query without its filter. Returns empty if the result depends on a permission that the agent does not know. */
+    /** Serves a query. Returns empty if the result depends on a permission that the agent does not know. */
     public Optional<ConsulReply> findLocal(ConsulAgentQuery query) {
         List<LocalConsulService> services = selected(query).stream()
                 .filter(service -> maySee(query.caller(), service))

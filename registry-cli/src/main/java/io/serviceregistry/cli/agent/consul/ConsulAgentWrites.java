@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * has registered another one with the same id. Such a write is therefore preceded by {@link #authorize}.
  */
 public final class ConsulAgentWrites {
+    /** The registry keeps no more of the reason of a crash. */
+    private static final int MAX_REASON_CHARS = 255;
+
     private final LocalConsulState state;
     private final ConsulCatalogWriter catalog;
     private final ConsulAntiEntropy antiEntropy;
@@ -67,14 +70,12 @@ public final class ConsulAgentWrites {
         putService(service, checks, previous.map(LocalConsulService::owner).orElse(caller), caller);
     }
 
-    /** Deregisters a service. As in Consul, an unknown id is not an error, and a service of a file returns with the next reload. */
+    /** Deregisters a service. As in Consul, a service of a file returns with the next reload. */
     public void deregister(String id, ConsulCredential caller) {
-        LocalConsulService service = state.findService(id).orElse(null);
-        if (service == null) {
-            return;
-        }
+        LocalConsulService service =
+                state.findService(id).orElseThrow(() -> ConsulRequestException.unknown("service", id));
         authorize(id, service.owner(), caller);
-        if (!isApplied(catalog.deregister(id, caller), service.owner(), caller)) {
+        if (!isApplied(catalog.deregister(id, null, caller), service.owner(), caller)) {
             antiEntropy.onRemoved(caller);
         }
         state.removeService(id);
@@ -99,12 +100,8 @@ public final class ConsulAgentWrites {
         putService(service, merge(state.checksOf(service.id()), List.of(check)), service.owner(), caller);
     }
 
-    /** Deregisters a check. An unknown id is not an error. */
     public void deregisterCheck(String id, ConsulCredential caller) {
-        LocalConsulCheck check = state.findCheck(id).orElse(null);
-        if (check == null) {
-            return;
-        }
+        LocalConsulCheck check = state.findCheck(id).orElseThrow(() -> ConsulRequestException.unknown("check", id));
         LocalConsulService service =
                 state.findService(check.definition.serviceId()).orElse(null);
         if (service != null) {
@@ -155,29 +152,31 @@ public final class ConsulAgentWrites {
 
     /** Replaces the entries that come from files. An unchanged check keeps running. */
     void define(ConsulAgentConfig config) {
-        Set<String> serviceIds =
-                config.services().stream().map(AgentServiceDefinition::id).collect(Collectors.toSet());
-        Set<String> checkIds =
-                config.checks().stream().map(AgentCheckDefinition::id).collect(Collectors.toSet());
+        Set<String> serviceIds = config.services(state.namespace()).stream()
+                .map(AgentServiceDefinition::id)
+                .collect(Collectors.toSet());
+        Set<String> checkIds = config.checks(state.namespace()).stream()
+                .map(AgentCheckDefinition::id)
+                .collect(Collectors.toSet());
         for (LocalConsulService service : state.services()) {
             if (service.fromFile() && !serviceIds.contains(service.id())) {
                 remove(service);
             }
         }
-        for (LocalConsulCheck check : state.checks()) {
+        for (LocalConsulCheck check : state.ownChecks()) {
             if (check.fromFile && !checkIds.contains(check.definition.id())) {
                 state.remove(check);
                 antiEntropy.onRemoved(check.owner);
             }
         }
-        for (AgentServiceDefinition service : config.services()) {
+        for (AgentServiceDefinition service : config.services(state.namespace())) {
             String maintenance = state.findService(service.id())
                     .map(LocalConsulService::maintenance)
                     .orElse(null);
             state.put(new LocalConsulService(
                     service.json(), ConsulCredential.ofDefinition(service.token()), true, maintenance));
         }
-        for (AgentCheckDefinition check : config.checks()) {
+        for (AgentCheckDefinition check : config.checks(state.namespace())) {
             boolean unchanged = state.findCheck(check.id())
                     .filter(old -> old.fromFile && old.definition.equals(check))
                     .isPresent();
@@ -190,8 +189,18 @@ public final class ConsulAgentWrites {
         antiEntropy.requestComparison();
     }
 
+    /** Removes a service whose check has been critical for too long. That is a crash, unless the service is in maintenance. */
+    void removeCritical(LocalConsulService service, LocalConsulCheck check) {
+        if (service.maintenance() == null && state.nodeMaintenance() == null) {
+            String reason =
+                    check.definition + " was CRITICAL: " + check.result().output();
+            antiEntropy.onCrashed(service.id(), reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS)));
+        }
+        remove(service);
+    }
+
     /** Removes a service on the agent's own decision. */
-    void remove(LocalConsulService service) {
+    private void remove(LocalConsulService service) {
         state.removeService(service.id());
         antiEntropy.onRemoved(service.owner());
     }

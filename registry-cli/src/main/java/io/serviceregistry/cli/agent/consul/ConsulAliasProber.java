@@ -20,7 +20,12 @@ import java.util.concurrent.RejectedExecutionException;
  * @param ownId the id of the alias check, which must not mirror itself
  */
 record ConsulAliasProber(
-        ConsulUpstream upstream, String node, String serviceId, String ownId, ConsulCredential credential)
+        ConsulUpstream upstream,
+        String namespace,
+        String node,
+        String serviceId,
+        String ownId,
+        ConsulCredential credential)
         implements HealthProber {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -37,7 +42,8 @@ record ConsulAliasProber(
 
     private CompletableFuture<ConsulReply> read(String path) {
         return upstream.call(UpstreamRequest.of(
-                HttpMethod.GET, path + UpstreamRequest.encode(node) + "?stale", "", credential, TIMEOUT));
+                        HttpMethod.GET, path + UpstreamRequest.encode(node) + "?stale", "", credential, TIMEOUT)
+                .in(namespace));
     }
 
     private ProbeResult toResult(ConsulReply catalog, ConsulReply health) {

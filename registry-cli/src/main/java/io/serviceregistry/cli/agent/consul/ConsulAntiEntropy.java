@@ -9,7 +9,9 @@ import io.serviceregistry.cli.agent.consul.upstream.ConsulReply;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.client.CheckStatus;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -36,6 +38,12 @@ final class ConsulAntiEntropy {
 
     private static final long RETRY_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** Maximum number of reports in flight. Each takes a connection, and waits for the node's next batch of renewals. */
+    static final int MAX_PENDING_REPORTS = 16;
+
+    /** A result that was sent to the catalog, and the means to wait for the reply. */
+    private record PendingReport(String checkId, LocalConsulCheck.Result result, Supplier<ConsulReply> reply) {}
+
     /** The result of a check in the catalog, and when the agent last wrote it. */
     private record Reported(String status, String output, long atNanos) {}
 
@@ -56,11 +64,16 @@ final class ConsulAntiEntropy {
 
     /** The owners of entries that were removed locally, which may be the only ones that can remove them from the catalog. */
     private final Set<ConsulCredential> formerOwners = new HashSet<>();
+    /** The reasons of the crashes that the catalog has yet to record, by service id. */
+    private final Map<String, String> crashes = new HashMap<>();
     /** The writes that the registry has rejected. They are not repeated before the next comparison. */
     private final Set<String> rejected = new HashSet<>();
 
     /** The services that {@link #failUnreported} has last made critical, or null if it has not succeeded since the last comparison. */
     private @Nullable Set<String> failed;
+
+    /** The reports in flight, oldest first. Empty except during {@link #sync}. */
+    private final Deque<PendingReport> pending = new ArrayDeque<>();
 
     private final Map<String, String> loggedErrors = new HashMap<>();
     private final AtomicBoolean comparisonRequested = new AtomicBoolean(true);
@@ -106,12 +119,20 @@ final class ConsulAntiEntropy {
         requestComparison();
     }
 
+    /** Notes that the removal of a service is to be reported as a crash. */
+    void onCrashed(String serviceId, String reason) {
+        if (crashes.size() < LocalConsulState.MAX_ENTRIES) {
+            crashes.put(serviceId, reason);
+        }
+    }
+
     /** Notes that the catalog has a service with exactly these checks. Their status there may be an earlier one. */
     void onRegistered(LocalConsulService service, Collection<LocalConsulCheck> ofService) {
         if (copied.remove(service.id())) {
             log.accept("Took over service " + service.id() + " from Consul");
         }
         ofService.forEach(this::onRegistered);
+        crashes.remove(service.id());
         services.put(service.id(), service.json());
         awaitingTags.remove(service.id());
         rejected.remove("service " + service.id());
@@ -177,16 +198,20 @@ final class ConsulAntiEntropy {
                 syncResult(check, state.ownerOf(check));
             }
         }
+        awaitReports(0); // a registration must not overtake a report of the same check
         Map<String, List<LocalConsulCheck>> byService =
                 state.checks().stream().collect(Collectors.groupingBy(check -> check.definition.serviceId()));
         syncMaintenance("", state.nodeMaintenance(), ConsulCredential.AGENT);
         for (LocalConsulCheck check : byService.getOrDefault("", List.of())) {
             if (!isRegistered(check)
-                    && write("check " + check.definition.id(), () -> catalog.registerNodeCheck(check, check.owner))) {
+                    && write(
+                            "check " + check.definition.id(),
+                            () -> catalog.registerNodeCheck(check, state.ownerOf(check)))) {
                 onRegistered(check);
-                syncResult(check, check.owner);
+                syncResult(check, state.ownerOf(check));
             }
         }
+        awaitReports(0); // a new service starts with the results of its node
         for (LocalConsulService service : state.services()) {
             List<LocalConsulCheck> ofService = byService.getOrDefault(service.id(), List.of());
             boolean current = service.json().equals(services.get(service.id()))
@@ -204,6 +229,7 @@ final class ConsulAntiEntropy {
                 syncMaintenance(service.id(), service.maintenance(), service.owner());
             }
         }
+        awaitReports(0);
         failUnreported();
     }
 
@@ -254,6 +280,7 @@ final class ConsulAntiEntropy {
         }
     }
 
+    /** Sends the result of a check if it is due, without waiting for the reply. */
     private void syncResult(LocalConsulCheck check, ConsulCredential owner) {
         String id = check.definition.id();
         LocalConsulCheck.Result result = check.result();
@@ -262,11 +289,19 @@ final class ConsulAntiEntropy {
         boolean due = last == null
                 || !last.status().equals(result.statusName())
                 || ageNanos >= (last.output().equals(result.output()) ? REFRESH_INTERVAL_NANOS : OUTPUT_INTERVAL_NANOS);
-        if (due
-                && check.isKnown()
-                && isRegistered(check)
-                && write("check " + id, () -> catalog.update(id, result, owner))) {
-            onReported(id, result);
+        if (due && check.isKnown() && isRegistered(check) && !rejected.contains("check " + id)) {
+            pending.add(new PendingReport(id, result, catalog.startUpdate(id, result, owner)));
+            awaitReports(MAX_PENDING_REPORTS - 1);
+        }
+    }
+
+    /** Waits for the oldest reports until at most {@code remaining} are in flight. */
+    private void awaitReports(int remaining) {
+        while (pending.size() > remaining) {
+            PendingReport report = pending.remove();
+            if (write("check " + report.checkId(), report.reply())) {
+                onReported(report.checkId(), report.result());
+            }
         }
     }
 
@@ -335,6 +370,7 @@ final class ConsulAntiEntropy {
         endInheritedMaintenance(found);
         if (catalog.isAvailable()) {
             formerOwners.clear();
+            crashes.clear();
         }
         return true;
     }
@@ -389,7 +425,8 @@ final class ConsulAntiEntropy {
                 .forEach(id -> write(
                         "the removal of service " + id,
                         () -> asAny(
-                                found.readersOf.getOrDefault(id, Set.of()), reader -> catalog.deregister(id, reader))));
+                                found.readersOf.getOrDefault(id, Set.of()),
+                                reader -> catalog.deregister(id, crashes.get(id), reader))));
         found.checks.forEach((id, check) -> {
             if (state.findCheck(id).isEmpty()
                     && check.path("Type").asText().equals("ttl")

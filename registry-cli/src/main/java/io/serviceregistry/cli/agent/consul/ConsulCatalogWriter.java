@@ -2,6 +2,7 @@ package io.serviceregistry.cli.agent.consul;
 
 import static io.serviceregistry.cli.agent.consul.upstream.UpstreamRequest.encode;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,11 +13,13 @@ import io.serviceregistry.cli.agent.consul.upstream.ConsulUpstream;
 import io.serviceregistry.cli.agent.consul.upstream.UpstreamRequest;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the agent's calls to the Consul API of the registry. Each blocks until it has a reply.
+ * Makes the agent's calls to the Consul API of the registry. Each blocks until it has a reply, except for {@link #startUpdate}.
  *
  * <p>Every check is registered as a TTL check with a long TTL. The agent reports each change at once, and its death shows in the node's
  * {@code serfHealth} check, so the TTL has no other job than to make the check accept reports.
@@ -28,12 +31,14 @@ final class ConsulCatalogWriter {
             new ConsulReply(500, "No known Consul servers: the registry does not accept the agent's heartbeats");
 
     private final ConsulUpstream upstream;
+    private final String namespace;
     private final Duration nodeTtl;
     private final Consumer<String> log;
     /** False from a failed call or heartbeat until the next successful heartbeat, so that calls do not wait for one timeout after another. */
     private volatile boolean available;
 
-    ConsulCatalogWriter(ConsulUpstream upstream, Duration nodeTtl, Consumer<String> log) {
+    ConsulCatalogWriter(ConsulUpstream upstream, String namespace, Duration nodeTtl, Consumer<String> log) {
+        this.namespace = namespace;
         this.nodeTtl = nodeTtl;
         this.log = log;
         this.upstream = upstream;
@@ -74,6 +79,20 @@ final class ConsulCatalogWriter {
         return put("agent/monitored", json.toString(), ConsulCredential.AGENT);
     }
 
+    /** Removes another node and its services if its agent has failed. Returns true if it was removed. */
+    boolean removeIfFailed(String node) {
+        boolean failed = get("health/node/" + encode(node), ConsulCredential.AGENT).findJson().stream()
+                .flatMap(JsonNode::valueStream)
+                .anyMatch(check -> check.path("CheckID").asText().equals("serfHealth")
+                        && check.path("Status").asText().equals("critical"));
+        UpstreamRequest leave = UpstreamRequest.of(HttpMethod.PUT, "agent/leave", "", ConsulCredential.AGENT, TIMEOUT)
+                .in(namespace);
+        return failed
+                && upstream.call(leave.with("/_node/" + encode(node) + leave.target(), leave.headers()))
+                        .join()
+                        .isOk();
+    }
+
     /** Returns true if the registry reports that the node has no service with this id. */
     boolean lacksService(String serviceId, ConsulCredential credential) {
         return get("agent/service/" + encode(serviceId), credential).status() == 404;
@@ -84,15 +103,22 @@ final class ConsulCatalogWriter {
     }
 
     ConsulReply update(String checkId, LocalConsulCheck.Result result, ConsulCredential credential) {
+        return startUpdate(checkId, result, credential).get();
+    }
+
+    /** Sends the result of a check. The returned supplier waits for the reply. */
+    Supplier<ConsulReply> startUpdate(String checkId, LocalConsulCheck.Result result, ConsulCredential credential) {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("Status", result.statusName())
                 .put("Output", result.output());
-        return put("agent/check/update/" + encode(checkId), json.toString(), credential);
+        return start(HttpMethod.PUT, "agent/check/update/" + encode(checkId), json.toString(), credential);
     }
 
-    ConsulReply deregister(String serviceId, ConsulCredential credential) {
-        return put("agent/service/deregister/" + encode(serviceId), "", credential);
+    /** Deregisters a service, as crashed if there is a reason. */
+    ConsulReply deregister(String serviceId, @Nullable String crash, ConsulCredential credential) {
+        String query = crash == null ? "" : "?crashed=" + encode(crash);
+        return put("agent/service/deregister/" + encode(serviceId) + query, "", credential);
     }
 
     ConsulReply deregisterCheck(String checkId, ConsulCredential credential) {
@@ -106,24 +132,27 @@ final class ConsulCatalogWriter {
     }
 
     ConsulReply get(String path, ConsulCredential credential) {
-        return call(HttpMethod.GET, path, "", credential);
+        return start(HttpMethod.GET, path, "", credential).get();
     }
 
     private ConsulReply put(String path, String json, ConsulCredential credential) {
-        return call(HttpMethod.PUT, path, json, credential);
+        return start(HttpMethod.PUT, path, json, credential).get();
     }
 
-    private ConsulReply call(HttpMethod method, String path, String json, ConsulCredential credential) {
+    private Supplier<ConsulReply> start(HttpMethod method, String path, String json, ConsulCredential credential) {
         if (!available) {
-            return UNAVAILABLE;
+            return () -> UNAVAILABLE;
         }
-        ConsulReply reply = upstream.call(UpstreamRequest.of(method, path, json, credential, TIMEOUT))
-                .join();
-        if (reply.status() >= 500) {
-            available = false;
-            log.accept("Cannot sync with the registry: " + reply);
-        }
-        return reply;
+        CompletableFuture<ConsulReply> sent = upstream.call(
+                UpstreamRequest.of(method, path, json, credential, TIMEOUT).in(namespace));
+        return () -> {
+            ConsulReply reply = sent.join();
+            if (reply.status() >= 500 && available) {
+                available = false;
+                log.accept("Cannot sync with the registry: " + reply);
+            }
+            return reply;
+        };
     }
 
     private static ObjectNode toJson(LocalConsulCheck check, String idField) {

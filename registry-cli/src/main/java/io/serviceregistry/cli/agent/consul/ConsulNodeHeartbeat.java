@@ -34,13 +34,18 @@ final class ConsulNodeHeartbeat {
     private static final long MIN_ALIGNED_INTERVAL_MILLIS = 4 * SLOT_MILLIS;
 
     private final ConsulUpstream upstream;
+    private final String namespace;
     private final CliClock clock;
     private final Duration ttl;
     private boolean stopped;
     private boolean lastSucceeded;
+    /** False until a heartbeat is accepted, and while another agent has the node's name. */
+    private boolean ownsNode;
+
     private OptionalLong renewedNanos = OptionalLong.empty();
 
-    ConsulNodeHeartbeat(ConsulUpstream upstream, CliClock clock, Duration ttl) {
+    ConsulNodeHeartbeat(ConsulUpstream upstream, String namespace, CliClock clock, Duration ttl) {
+        this.namespace = namespace;
         this.clock = clock;
         this.upstream = upstream;
         this.ttl = ttl;
@@ -82,7 +87,7 @@ final class ConsulNodeHeartbeat {
     }
 
     /** Sends a heartbeat, and returns the reply. Returns empty once the heartbeats have stopped. */
-    synchronized Optional<ConsulReply> send(ConsulAgentConfig config, String address) {
+    synchronized Optional<ConsulReply> send(ConsulAgentConfig config, String address, String nodeId) {
         if (stopped) {
             return Optional.empty();
         }
@@ -91,15 +96,17 @@ final class ConsulNodeHeartbeat {
                 longer(interval(), left.isNegative() ? PATIENT_TIMEOUT : UpstreamRequest.MIN_HEARTBEAT_ATTEMPT);
         Duration timeout = left.isNegative() ? attemptTimeout.multipliedBy(3) : longer(left, attemptTimeout);
         ConsulReply reply = upstream.call(new UpstreamRequest(
-                        HttpMethod.PUT,
-                        UpstreamRequest.HEARTBEAT,
-                        EmptyHttpHeaders.INSTANCE,
-                        body(config, address).getBytes(UTF_8),
-                        ConsulCredential.AGENT,
-                        attemptTimeout,
-                        timeout))
+                                HttpMethod.PUT,
+                                UpstreamRequest.HEARTBEAT,
+                                EmptyHttpHeaders.INSTANCE,
+                                body(config, address, nodeId).getBytes(UTF_8),
+                                ConsulCredential.AGENT,
+                                attemptTimeout,
+                                timeout)
+                        .in(namespace))
                 .join();
         lastSucceeded = reply.isOk();
+        ownsNode = lastSucceeded || (ownsNode && reply.status() != 409);
         if (lastSucceeded) {
             renewedNanos = OptionalLong.of(clock.monotonicNanos());
         }
@@ -108,19 +115,21 @@ final class ConsulNodeHeartbeat {
 
     /** Removes the node and its services from the catalog. If that succeeds, no heartbeat follows, because it would restore the node. */
     synchronized ConsulReply leave(ConsulCredential caller) {
+        stopped |= !ownsNode; // the node of another agent must stay
         if (stopped) {
             return ConsulReply.OK;
         }
-        ConsulReply reply = upstream.call(UpstreamRequest.of(HttpMethod.PUT, "agent/leave", "", caller, LEAVE_TIMEOUT))
+        ConsulReply reply = upstream.call(UpstreamRequest.of(HttpMethod.PUT, "agent/leave", "", caller, LEAVE_TIMEOUT)
+                        .in(namespace))
                 .join();
         stopped = reply.isOk();
         return reply;
     }
 
-    private String body(ConsulAgentConfig config, String address) {
+    private String body(ConsulAgentConfig config, String address, String nodeId) {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
-                .put("ID", config.nodeId())
+                .put("ID", config.nodeId().isEmpty() ? nodeId : config.nodeId())
                 .put("Address", address)
                 .put("TTL", ttl.toMillis() + "ms");
         config.nodeMeta().forEach(json.putObject("NodeMeta")::put);

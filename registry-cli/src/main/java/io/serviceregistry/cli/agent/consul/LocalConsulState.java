@@ -22,11 +22,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The services and checks of the agent's Consul node, which are the source of truth for the catalog. A check runs while it is part of this
  * state. Any thread may read; only the sync thread writes.
+ *
+ * <p>Each namespace has a state of its own. That of the default namespace has the checks and the maintenance mode of the node, which the
+ * others show as if they were theirs.
  */
 final class LocalConsulState {
     /** Maximum number of services, and of checks. Bounds the memory that local callers can use. */
@@ -41,18 +45,42 @@ final class LocalConsulState {
     private final ConsulUpstream upstream;
     private final String node;
     private final CliClock clock;
+    private final String namespace;
+    private final @Nullable LocalConsulState host;
     private volatile @Nullable String nodeMaintenance;
     private volatile ProbeTls tls = AgentCheckRunner.DEFAULT_TLS;
 
     LocalConsulState(AgentCheckRunner runner, ConsulUpstream upstream, String node, CliClock clock) {
+        this(runner, upstream, node, clock, "", null);
+    }
+
+    private LocalConsulState(
+            AgentCheckRunner runner,
+            ConsulUpstream upstream,
+            String node,
+            CliClock clock,
+            String namespace,
+            @Nullable LocalConsulState host) {
+        this.namespace = namespace;
+        this.host = host;
         this.runner = runner;
         this.upstream = upstream;
         this.node = node;
         this.clock = clock;
     }
 
+    /** Returns an empty state for another namespace of the same node. */
+    LocalConsulState newNamespace(String other) {
+        return new LocalConsulState(runner, upstream, node, clock, other, this);
+    }
+
     String node() {
         return node;
+    }
+
+    /** Returns the namespace, which is empty for the default one. */
+    String namespace() {
+        return namespace;
     }
 
     List<LocalConsulService> services() {
@@ -61,6 +89,16 @@ final class LocalConsulState {
 
     /** Returns all checks in the order in which they were first defined. */
     List<LocalConsulCheck> checks() {
+        return host == null
+                ? ownChecks()
+                : Stream.concat(
+                                host.checksOf("").stream().filter(check -> !checks.containsKey(check.definition.id())),
+                                ownChecks().stream())
+                        .toList();
+    }
+
+    /** Returns the checks that this state runs. */
+    List<LocalConsulCheck> ownChecks() {
         return List.copyOf(checks.values());
     }
 
@@ -76,19 +114,26 @@ final class LocalConsulState {
     }
 
     Optional<LocalConsulCheck> findCheck(String id) {
-        return Optional.ofNullable(checks.get(id));
+        return Optional.ofNullable(checks.get(id))
+                .or(() -> host == null
+                        ? Optional.empty()
+                        : host.findCheck(id)
+                                .filter(check -> check.definition.serviceId().isEmpty()));
     }
 
-    /** Returns the credential with which a check is reported: that of its service, or its own for a check of the node. */
+    /**
+     * Returns the credential with which a check is reported: that of its service, or its own for a check of the node. In other
+     * namespaces, the agent reports the checks of the node.
+     */
     ConsulCredential ownerOf(LocalConsulCheck check) {
         return findService(check.definition.serviceId())
                 .map(LocalConsulService::owner)
-                .orElse(check.owner);
+                .orElse(host == null ? check.owner : ConsulCredential.AGENT);
     }
 
     @Nullable
     String nodeMaintenance() {
-        return nodeMaintenance;
+        return host == null ? nodeMaintenance : host.nodeMaintenance();
     }
 
     void setNodeMaintenance(@Nullable String reason) {
@@ -134,10 +179,11 @@ final class LocalConsulState {
 
     private Runnable startProbes(LocalConsulCheck check, Consumer<ProbeResult> listener) {
         AgentCheckDefinition definition = check.definition;
-        ProbeGroup group = new ProbeGroup("", definition.serviceId());
+        ProbeGroup group = new ProbeGroup(namespace, definition.serviceId());
         if (definition.kind() instanceof CheckKind.ConsulAlias alias) {
             HealthProber prober = new ConsulAliasProber(
                     upstream,
+                    namespace,
                     alias.node().isEmpty() ? node : alias.node(),
                     alias.serviceId(),
                     definition.id(),

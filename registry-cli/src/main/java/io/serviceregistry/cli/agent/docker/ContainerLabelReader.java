@@ -57,7 +57,8 @@ final class ContainerLabelReader {
     private final ObjectNode entry = JsonNodeFactory.instance.objectNode();
     private final ObjectNode check = entry.putObject("check");
 
-    private ContainerLabelReader(JsonNode container, JsonNode all) {
+    private ContainerLabelReader(JsonNode container, JsonNode all, String namespace) {
+        entry.put("namespace", namespace);
         this.container = container;
         this.location = "container " + container.at("/Names/0").asText().replaceFirst("^/", "");
         this.network = new ContainerNetwork(container, all, location);
@@ -66,16 +67,18 @@ final class ContainerLabelReader {
     /**
      * Parses the response to {@code GET /containers/json}, skipping containers that are paused or restarting.
      *
+     * @param namespace the namespace of a container whose labels name none
      * @param incarnations returns the {@linkplain InstanceDefinition#incarnation incarnation} for the id of a running container
      */
-    static InstanceDefinitionSet read(JsonNode containers, ToLongFunction<String> incarnations) {
+    static InstanceDefinitionSet read(JsonNode containers, String namespace, ToLongFunction<String> incarnations) {
         List<InstanceDefinition> definitions = new ArrayList<>();
         List<String> errors = new ArrayList<>();
         for (JsonNode container : containers) {
             if (container.path("State").asText().equals("running")
                     && container.path("Labels").has(SERVICE)) {
                 try {
-                    definitions.add(new ContainerLabelReader(container, containers).definition(incarnations));
+                    definitions.add(
+                            new ContainerLabelReader(container, containers, namespace).definition(incarnations));
                 } catch (DefinitionException e) {
                     errors.add(e.getMessage());
                 }
@@ -201,7 +204,7 @@ final class ContainerLabelReader {
                                 + " is not allowed (expected: a check of the container itself: http with a path, tcp or grpc)");
             }
             check.set(key, key.equals("statuses") ? list(value) : check.textNode(value));
-        } else if (key.equals("tags")) {
+        } else if (key.equals("tags") || key.equals("exclusive-tags")) {
             entry.set(key, list(value));
         } else if (KEYS.contains(key)) {
             entry.put(key, value);

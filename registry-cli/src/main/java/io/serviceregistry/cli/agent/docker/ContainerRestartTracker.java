@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,12 +34,19 @@ final class ContainerRestartTracker {
             365 * 86_400L);
 
     private Map<String, Start> running = new HashMap<>();
+    /** The containers of the listing before the last. Docker's event for a death may arrive after a listing without the container. */
+    private Map<String, Start> previous = new HashMap<>();
+
     private long last;
 
     private record Start(long number, long uptimeSeconds) {}
 
-    void onDeath(String id) {
-        running.remove(id);
+    /** Returns the incarnation that has died, or empty if no recent listing had it. */
+    OptionalLong onDeath(String id) {
+        Start earlier = previous.remove(id);
+        Start latest = running.remove(id);
+        Start dead = latest == null ? earlier : latest;
+        return dead == null ? OptionalLong.empty() : OptionalLong.of(dead.number());
     }
 
     /** Updates the incarnations from the response to {@code GET /containers/json}. */
@@ -54,6 +62,7 @@ final class ContainerRestartTracker {
                         new Start(known != null && uptime >= known.uptimeSeconds() ? known.number() : ++last, uptime));
             }
         }
+        previous = running;
         running = next;
     }
 

@@ -2,8 +2,11 @@ package io.serviceregistry.cli.agent.docker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -38,9 +41,11 @@ import java.net.URLEncoder;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * Watches a Docker engine, and reports its labelled containers as instance definitions.
  *
  * <p>Every event triggers a full container listing, so lost events and reconnects need no special handling. The {@code die} event also
- * reveals restarts that are too quick to appear in a listing. While Docker is unreachable, the last listing stays in effect: containers can
+ * reveals crashes, and restarts that are too quick to appear in a listing. While Docker is unreachable, the last listing stays in effect: containers can
  * outlive the engine, and their health checks detect failures. The results that come from Docker itself end after a time.
  *
  * <p>Confined to its own event loop.
@@ -61,7 +66,7 @@ public final class DockerWatcher implements AutoCloseable {
     private static final String LIST = "/containers/json";
     private static final String EVENTS = "/events?filters="
             + URLEncoder.encode(
-                    "{\"event\":[\"start\",\"die\",\"pause\",\"unpause\",\"connect\",\"disconnect\",\"health_status\"]}",
+                    "{\"event\":[\"start\",\"kill\",\"oom\",\"die\",\"pause\",\"unpause\",\"connect\",\"disconnect\",\"health_status\"]}",
                     UTF_8);
     private static final long TICK_MILLIS = 250;
     private static final int RETRY_TICKS = 4;
@@ -70,11 +75,28 @@ public final class DockerWatcher implements AutoCloseable {
     private static final int READ_TIMEOUT_SECONDS = 30;
     private static final int MAX_LIST_BYTES = 32 << 20; // about 3 KB per container
     private static final int MAX_EVENT_BYTES = 1 << 20; // an event includes all labels of its container
-    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Covers a real list of the maximum size, unless the heap is too small. A tree can be thirty times as large as its text. */
+    private static final long MAX_TOKENS =
+            Math.min(3_000_000, Runtime.getRuntime().maxMemory() / 64);
+
+    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
+            .build());
+
+    /** Receives the crashes of containers. Must not block. */
+    public interface CrashListener {
+        /** Called before the definitions change. The incarnation may belong to a container without a definition. */
+        void crashed(long incarnation, String reason);
+    }
 
     private final Path socket;
+    private final String namespace;
     private final long maxListingAgeTicks;
     private final Consumer<InstanceDefinitionSet> listener;
+    private final CrashListener crashListener;
+    private final ContainerCrashDetector crashes = new ContainerCrashDetector();
     private final EventLoopGroup eventLoop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("agent-docker", true), NioIoHandler.newFactory());
     private final ContainerRestartTracker incarnations = new ContainerRestartTracker();
@@ -86,14 +108,22 @@ public final class DockerWatcher implements AutoCloseable {
     private long listedAtTick;
 
     /** Starts watching the Docker engine at {@code socket}. The listener must not block. */
-    public DockerWatcher(Path socket, Consumer<InstanceDefinitionSet> listener) {
-        this(socket, HealthCheckEngine.MAX_RESULT_AGE, listener);
+    public DockerWatcher(
+            Path socket, String namespace, Consumer<InstanceDefinitionSet> listener, CrashListener crashListener) {
+        this(socket, namespace, HealthCheckEngine.MAX_RESULT_AGE, listener, crashListener);
     }
 
-    DockerWatcher(Path socket, Duration maxListingAge, Consumer<InstanceDefinitionSet> listener) {
+    DockerWatcher(
+            Path socket,
+            String namespace,
+            Duration maxListingAge,
+            Consumer<InstanceDefinitionSet> listener,
+            CrashListener crashListener) {
         this.socket = socket;
+        this.namespace = namespace;
         this.maxListingAgeTicks = maxListingAge.toMillis() / TICK_MILLIS;
         this.listener = listener;
+        this.crashListener = crashListener;
         var unused = eventLoop.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -152,6 +182,12 @@ public final class DockerWatcher implements AutoCloseable {
         listener.accept(new InstanceDefinitionSet(known, List.of("Docker at " + socket + ": " + why + "; retrying")));
     }
 
+    private void onCrash(long incarnation, String reason) {
+        known = new HashMap<>(known);
+        known.values().removeIf(container -> container.incarnation() == incarnation);
+        crashListener.crashed(incarnation, reason);
+    }
+
     /** Handles Docker's event stream. The response headers count as an event, so that a listing covers any earlier changes. */
     private final class EventHandler extends SimpleChannelInboundHandler<HttpObject> {
         private final ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -177,8 +213,11 @@ public final class DockerWatcher implements AutoCloseable {
         private void onEvent(byte[] json) {
             try {
                 JsonNode event = JSON.readTree(json);
+                Optional<String> crash = crashes.onEvent(event, ticks * TICK_MILLIS);
                 if (event.path("Action").asText().equals("die")) {
-                    incarnations.onDeath(event.at("/Actor/ID").asText());
+                    incarnations
+                            .onDeath(event.at("/Actor/ID").asText())
+                            .ifPresent(incarnation -> crash.ifPresent(reason -> onCrash(incarnation, reason)));
                 }
             } catch (IOException ignored) {
                 // A listing follows even if the event is malformed.
@@ -200,8 +239,16 @@ public final class DockerWatcher implements AutoCloseable {
             if (!containers.isArray()) {
                 throw new IOException("returned " + response.status() + " without a list of containers");
             }
+            for (JsonNode container : containers) {
+                // Registering it again would end with a planned stop, which would hide the crash.
+                if (container instanceof ObjectNode listed
+                        && crashes.hasCrashed(listed.path("Id").asText(), ticks * TICK_MILLIS)) {
+                    listed.put("State", "exited");
+                }
+            }
             incarnations.update(containers);
-            InstanceDefinitionSet definitions = ContainerLabelReader.read(containers, incarnations::incarnationOf);
+            InstanceDefinitionSet definitions =
+                    ContainerLabelReader.read(containers, namespace, incarnations::incarnationOf);
             known = definitions.instances();
             listedAtTick = ticks;
             listener.accept(definitions);

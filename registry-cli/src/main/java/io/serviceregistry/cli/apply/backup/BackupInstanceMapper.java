@@ -9,7 +9,6 @@ import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.Probe;
-import io.serviceregistry.client.ProtocolInstance;
 import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.proto.log.v1.InstanceRecord;
 import io.serviceregistry.proto.log.v1.MetadataEntry;
@@ -35,29 +34,34 @@ final class BackupInstanceMapper {
         var stored = record.getSpec();
         String protocol = stored.getOrigin().getDoor();
         InstanceSpec spec = new InstanceSpec(
-                key(stored.getKey()),
-                stored.getEndpointsList().stream()
-                        .map(endpoint -> new Endpoint(endpoint.getName(), endpoint.getUri()))
-                        .toList(),
-                pairs(stored.getMetadataList()),
-                new LinkedHashSet<>(stored.getTagsList()),
-                stored.getZone(),
-                stored.getWeight(),
-                ReportedStatus.valueOf(name(stored.getStatus())),
-                stored.getChecksList().stream()
-                        .map(check -> check(check, protocol))
-                        .toList(),
-                new LeasePolicy(
-                        unlessZero(stored.getTtlMillis()),
-                        stored.hasRemoveAfterMillis() ? Duration.ofMillis(stored.getRemoveAfterMillis()) : null));
+                        key(stored.getKey()),
+                        stored.getEndpointsList().stream()
+                                .map(endpoint -> new Endpoint(endpoint.getName(), endpoint.getUri()))
+                                .toList(),
+                        pairs(stored.getMetadataList()),
+                        new LinkedHashSet<>(stored.getTagsList()),
+                        stored.getZone(),
+                        stored.getWeight(),
+                        ReportedStatus.valueOf(name(stored.getStatus())),
+                        stored.getChecksList().stream()
+                                .map(check -> check(check, protocol))
+                                .toList(),
+                        new LeasePolicy(
+                                unlessZero(stored.getTtlMillis()),
+                                stored.hasRemoveAfterMillis()
+                                        ? Duration.ofMillis(stored.getRemoveAfterMillis())
+                                        : null),
+                        new LinkedHashSet<>(stored.getExclusiveTagsList()),
+                        new LinkedHashSet<>(stored.getWithheldTagsList()))
+                .withDeclaredTags();
         if (!stored.getUnknownFields().asMap().isEmpty()) {
             return new BackupEntry(new InstanceResource(spec, 0), "it has fields that need a newer registryctl");
         }
         if (protocol.isEmpty()) {
             return BackupEntry.of(new InstanceResource(spec, 0));
         }
-        var resource = new ProtocolInstanceResource(
-                new ProtocolInstance(spec, protocol, stored.getOrigin().getDocument(), 0));
+        var resource =
+                new ProtocolInstanceResource(spec, protocol, stored.getOrigin().getDocument(), 0);
         // Consul lists an expired instance as critical, which is also how its check starts.
         return record.hasLapsedAtMillis() && !protocol.equals("consul")
                 ? new BackupEntry(resource, "its lease had expired")

@@ -6,16 +6,14 @@ import io.serviceregistry.cli.apply.OverrideResource;
 import io.serviceregistry.cli.apply.WeightResource;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
-import io.serviceregistry.client.BackupSummary;
-import io.serviceregistry.client.DrainPage;
+import io.serviceregistry.client.Drain;
 import io.serviceregistry.client.EffectiveStatus;
-import io.serviceregistry.client.Grant;
 import io.serviceregistry.client.InstanceSelection;
 import io.serviceregistry.client.OverrideScope;
-import io.serviceregistry.client.Rule;
-import io.serviceregistry.client.Verb;
 import io.serviceregistry.client.WeightOverride;
 import io.serviceregistry.client.WeightScope;
+import io.serviceregistry.client.internal.admin.Rules;
+import io.serviceregistry.client.internal.backup.BackupSummary;
 import io.serviceregistry.client.kv.StoredKey;
 import io.serviceregistry.proto.log.v1.GrantRecord;
 import io.serviceregistry.proto.log.v1.KeyValueRecord;
@@ -25,6 +23,9 @@ import io.serviceregistry.proto.log.v1.WeightOverrideRecord;
 import io.serviceregistry.proto.log.v1.WeightScopeRecord;
 import io.serviceregistry.proto.log.v1.WideOverrideRecord;
 import io.serviceregistry.proto.log.v1.WideScope;
+import io.serviceregistry.proto.v1.Grant;
+import io.serviceregistry.proto.v1.Rule;
+import io.serviceregistry.proto.v1.Verb;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -50,21 +51,23 @@ public final class BackupResourceReader {
     /** The verbs by their stored numbers. */
     private static final Map<Integer, Verb> VERBS = Map.of(
             1,
-            Verb.DISCOVER,
+            Verb.VERB_DISCOVER,
             2,
-            Verb.REGISTER,
+            Verb.VERB_REGISTER,
             3,
-            Verb.OPERATE,
+            Verb.VERB_OPERATE,
             4,
-            Verb.ADMIN,
+            Verb.VERB_ADMIN,
             5,
-            Verb.LOCK,
+            Verb.VERB_LOCK,
             6,
-            Verb.KV_READ,
+            Verb.VERB_KV_READ,
             7,
-            Verb.KV_WRITE,
+            Verb.VERB_KV_WRITE,
             8,
-            Verb.INSPECT);
+            Verb.VERB_INSPECT,
+            9,
+            Verb.VERB_BACKUP);
 
     private BackupResourceReader() {}
 
@@ -90,11 +93,8 @@ public final class BackupResourceReader {
                 switch (record.getRecordCase()) {
                     case INSTANCE -> entries.accept(BackupInstanceMapper.entry(record.getInstance()));
                     case KEY_VALUE -> entries.accept(BackupEntry.of(key(record.getKeyValue())));
-                    case OVERRIDE ->
-                        entries.accept(BackupEntry.of(new OverrideResource(override(record.getOverride()), nowMillis)));
-                    case WIDE_OVERRIDE ->
-                        entries.accept(
-                                BackupEntry.of(new OverrideResource(override(record.getWideOverride()), nowMillis)));
+                    case OVERRIDE -> entries.accept(BackupEntry.of(override(record.getOverride(), nowMillis)));
+                    case WIDE_OVERRIDE -> entries.accept(BackupEntry.of(override(record.getWideOverride(), nowMillis)));
                     case WEIGHT_OVERRIDE ->
                         entries.accept(BackupEntry.of(new WeightResource(
                                 override(record.getWeightOverride()), share(record.getWeightOverride()), nowMillis)));
@@ -115,15 +115,20 @@ public final class BackupResourceReader {
 
     private static BackupEntry grant(GrantRecord record) {
         List<Rule> rules = record.getRulesList().stream()
-                .map(rule -> new Rule(
+                .map(rule -> Rules.of(
                         rule.getVerbsList().stream()
-                                .map(number -> VERBS.getOrDefault(number, Verb.UNRECOGNIZED))
+                                .map(number -> VERBS.getOrDefault(number, Verb.VERB_UNSPECIFIED))
                                 .collect(Collectors.toSet()),
                         rule.getNamespace(),
                         rule.getService()))
                 .toList();
         GrantResource resource = new GrantResource(
-                new Grant(record.getWho(), rules, record.getNote(), record.getExpiresAtMillis()),
+                Grant.newBuilder()
+                        .setWho(record.getWho())
+                        .addAllRules(rules)
+                        .setNote(record.getNote())
+                        .setExpiresAtMillis(record.getExpiresAtMillis())
+                        .build(),
                 record.getTokenHash(),
                 true);
         // An unknown field may restrict the grant.
@@ -148,26 +153,30 @@ public final class BackupResourceReader {
                         record.getSessionId()));
     }
 
-    private static DrainPage.Entry override(OverrideRecord record) {
-        return new DrainPage.Entry(
+    private static OverrideResource override(OverrideRecord record, long nowMillis) {
+        Drain override = new Drain(
                 InstanceSelection.of(OverrideScope.instance(BackupInstanceMapper.key(record.getKey()))),
                 EffectiveStatus.valueOf(BackupInstanceMapper.name(record.getStatus())),
                 record.getReason(),
                 record.getOwner(),
-                record.getExpiresAtMillis(),
-                List.of());
+                null,
+                List.of(),
+                false);
+        return new OverrideResource(override, record.getExpiresAtMillis(), nowMillis, false);
     }
 
-    private static DrainPage.Entry override(WideOverrideRecord record) {
-        return new DrainPage.Entry(
+    private static OverrideResource override(WideOverrideRecord record, long nowMillis) {
+        Drain override = new Drain(
                 selection(record.getScope()),
                 EffectiveStatus.valueOf(BackupInstanceMapper.name(record.getStatus())),
                 record.getReason(),
                 record.getOwner(),
-                record.getExpiresAtMillis(),
+                null,
                 record.getExceptServicesList().stream()
                         .map(key -> key.getNamespace() + '/' + key.getService())
-                        .toList());
+                        .toList(),
+                false);
+        return new OverrideResource(override, record.getExpiresAtMillis(), nowMillis, record.getVacantMillis() != 0);
     }
 
     private static InstanceSelection selection(WideScope scope) {
@@ -201,6 +210,7 @@ public final class BackupResourceReader {
                 record.getWeight(),
                 record.getReason(),
                 record.getOwner(),
-                record.getExpiresAtMillis());
+                record.getExpiresAtMillis(),
+                "");
     }
 }

@@ -3,6 +3,7 @@ package io.serviceregistry.cli.apply.backup;
 import io.serviceregistry.cli.apply.BulkWrites;
 import io.serviceregistry.cli.apply.ChangePlanner;
 import io.serviceregistry.cli.apply.GrantResource;
+import io.serviceregistry.cli.apply.InstanceImporter;
 import io.serviceregistry.cli.apply.LiveResourceReader;
 import io.serviceregistry.cli.apply.ManagedResource;
 import io.serviceregistry.cli.apply.PlannedChange;
@@ -15,6 +16,7 @@ import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.admin.Rules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Compares the selected entries of a backup with the cluster. Writes nothing. Not thread-safe. */
 public final class ImportPlanner {
 
-    private final RegistryClient client;
+    private final InstanceImporter importer;
     private final LiveResourceReader live;
     private final CliClock clock;
     private final boolean overwrite;
@@ -38,7 +40,7 @@ public final class ImportPlanner {
      */
     public ImportPlanner(
             RegistryClient client, LiveResourceReader live, CliClock clock, boolean overwrite, boolean withTtl) {
-        this.client = client;
+        this.importer = new InstanceImporter(client);
         this.live = live;
         this.clock = clock;
         this.overwrite = overwrite;
@@ -105,20 +107,17 @@ public final class ImportPlanner {
 
     private PlannedChange preview(ProtocolInstanceResource desired) {
         if (!live.permissions().allows(desired.requiredPermissions())) {
-            String reason = "it needs the rule " + desired.requiredPermissions();
+            String reason = "it needs the rule " + Rules.format(desired.requiredPermissions());
             failure = new CliException(
                     CliExitCode.REFUSED, "PERMISSION_DENIED", "skipped " + desired.id() + ": " + reason);
             return skip(desired, reason);
         }
         try {
-            Optional<ManagedResource> current = BulkWrites.throttled(
-                            clock, () -> client.previewImport(desired.instance()))
-                    .map(ProtocolInstanceResource::new);
+            Optional<ManagedResource> current =
+                    BulkWrites.throttled(clock, () -> importer.preview(desired)).map(ManagedResource.class::cast);
             return restore(new ChangePlanner(current.stream().toList()), desired);
         } catch (RegistryException e) {
-            if (e.reason() == ErrorReason.FEATURE_LEVEL_TOO_LOW) {
-                failure = e;
-            } else if (e.reason() != ErrorReason.INVALID_FIELD) {
+            if (e.reason() != ErrorReason.INVALID_FIELD) {
                 throw e;
             }
             return skip(desired, String.valueOf(e.getMessage()));

@@ -14,18 +14,18 @@ import io.serviceregistry.cli.definition.PermanentInstanceReader;
 import io.serviceregistry.cli.definition.YamlMapping;
 import io.serviceregistry.cli.definition.YamlOrJsonParser;
 import io.serviceregistry.cli.definition.YamlValue;
-import io.serviceregistry.client.Grant;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
-import io.serviceregistry.client.Rule;
-import io.serviceregistry.client.Verb;
+import io.serviceregistry.client.internal.admin.Rules;
 import io.serviceregistry.client.kv.StoredKey;
 import io.serviceregistry.internal.GrantSyntax;
 import io.serviceregistry.internal.SizeSyntax;
+import io.serviceregistry.proto.v1.Grant;
+import io.serviceregistry.proto.v1.Rule;
+import io.serviceregistry.proto.v1.Verb;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -90,8 +90,15 @@ record ApplyEntryReader(ApplySet set, DefinitionLinter linter) {
                 .map(value -> tokenHash(value, who))
                 .orElse("");
         fields.rejectUnknownKeys();
-        GrantResource marked = new GrantResource(new Grant(who, rules, note, 0), hash).markedBy(set);
-        int excess = marked.grant().note().getBytes(UTF_8).length - GrantSyntax.MAX_NOTE_BYTES;
+        GrantResource marked = new GrantResource(
+                        Grant.newBuilder()
+                                .setWho(who)
+                                .addAllRules(rules)
+                                .setNote(note)
+                                .build(),
+                        hash)
+                .markedBy(set);
+        int excess = marked.grant().getNote().getBytes(UTF_8).length - GrantSyntax.MAX_NOTE_BYTES;
         if (excess > 0) {
             throw fields.required("note").invalid("at most " + (note.getBytes(UTF_8).length - excess) + " bytes");
         }
@@ -160,25 +167,28 @@ record ApplyEntryReader(ApplySet set, DefinitionLinter linter) {
         }
         Rule rule;
         try {
-            rule = Rule.parse(value.literal());
+            rule = Rules.parse(value.literal());
         } catch (IllegalArgumentException e) {
             throw new DefinitionException(value.location(), e.getMessage() + "; inside [ ], put each rule in quotes");
         }
-        boolean ofKeys = Set.of(Verb.LOCK, Verb.KV_READ, Verb.KV_WRITE).containsAll(rule.verbs());
+        boolean ofKeys = Rules.LOCK_AND_KEY_VERBS.containsAll(rule.getVerbsList());
         // Keys may contain spaces and commas, so two rules on one line would otherwise be read as one key.
         boolean validName = ofKeys
-                ? rule.service().matches("(?!.*[\\s,][\\w-]+:)[^*\\p{C}]*\\*?")
-                        && rule.service().getBytes(UTF_8).length <= GrantSyntax.MAX_LOCK_OR_KEY_BYTES
-                : GrantSyntax.NAMES.matcher(rule.service()).matches();
+                ? rule.getService().matches("(?!.*[\\s,][\\w-]+:)[^*\\p{C}]*\\*?")
+                        && rule.getService().getBytes(UTF_8).length <= GrantSyntax.MAX_LOCK_OR_KEY_BYTES
+                : GrantSyntax.NAMES.matcher(rule.getService()).matches();
         if (!validName
-                || !YamlOrJsonParser.invisibleCharacter(rule.service()).isEmpty()
-                || !GrantSyntax.NAMES.matcher(rule.namespace()).matches()) {
+                || !YamlOrJsonParser.invisibleCharacter(rule.getService()).isEmpty()
+                || !GrantSyntax.NAMES.matcher(rule.getNamespace()).matches()) {
             throw value.invalid(
                     "one rule for each list item, with valid names of which only the last character may be *");
         }
-        if (rule.verbs().contains(Verb.ADMIN)
-                && !(rule.namespace().equals("*") && rule.service().equals("*"))) {
-            throw value.invalid("admin without a namespace or service");
+        if (!GrantSyntax.hasValidScope(
+                rule.getVerbsList().contains(Verb.VERB_ADMIN),
+                rule.getVerbsList().contains(Verb.VERB_BACKUP),
+                rule.getNamespace(),
+                rule.getService())) {
+            throw value.invalid(GrantSyntax.SCOPE_SYNTAX);
         }
         return rule;
     }

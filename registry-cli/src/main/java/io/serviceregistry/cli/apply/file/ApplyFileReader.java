@@ -7,11 +7,11 @@ import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.cli.definition.DefinitionFileFilter;
 import io.serviceregistry.cli.definition.DefinitionLinter;
 import io.serviceregistry.cli.definition.DefinitionReader;
-import io.serviceregistry.cli.definition.YamlAnchors;
 import io.serviceregistry.cli.definition.YamlMapping;
 import io.serviceregistry.cli.definition.YamlOrJsonParser;
+import io.serviceregistry.cli.definition.YamlReferences;
 import io.serviceregistry.cli.definition.YamlValue;
-import io.serviceregistry.cli.text.UserTextFileReader;
+import io.serviceregistry.internal.file.TextFileReader;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ public final class ApplyFileReader {
 
     private final DefinitionLinter linter = new DefinitionLinter();
     private final List<YamlMapping> documents = new ArrayList<>();
-    private final YamlAnchors anchors = new YamlAnchors();
+    private final YamlReferences references = new YamlReferences();
     private final List<YamlValue> setNames = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
     private final List<Path> unrelated = new ArrayList<>();
@@ -84,14 +84,14 @@ public final class ApplyFileReader {
         }
         ApplyFileReader reader = new ApplyFileReader();
         String content = ended ? text.substring(0, text.lastIndexOf("...")) : text;
-        reader.addFile(YamlOrJsonParser.stream(STANDARD_INPUT, content, reader.linter, reader.anchors));
+        reader.addFile(YamlOrJsonParser.stream(STANDARD_INPUT, content, reader.linter, reader.references));
         return reader.convert(reader.set(STANDARD_INPUT, given));
     }
 
     /** Parses the text of one YAML file. */
     static ApplyFiles parse(String text, ApplySet set) {
         ApplyFileReader reader = new ApplyFileReader();
-        reader.addFile(YamlOrJsonParser.documents(Path.of("export"), text, reader.linter, reader.anchors));
+        reader.addFile(YamlOrJsonParser.documents(Path.of("export"), text, reader.linter, reader.references));
         return reader.convert(set);
     }
 
@@ -102,7 +102,7 @@ public final class ApplyFileReader {
             } else if (Files.isDirectory(path)) {
                 loadDirectory(path, ignored, depth);
             } else if (depth == 0) {
-                addFile(YamlOrJsonParser.documents(path, UserTextFileReader.read(path), linter, anchors));
+                addFile(YamlOrJsonParser.documents(path, TextFileReader.read(path), linter, references));
             } else if (DefinitionFileFilter.isDefinition(path)) {
                 loadUnlessUnrelated(path);
             } else if (UnrelatedFileDetector.mayBeMisnamed(path)) {
@@ -158,7 +158,7 @@ public final class ApplyFileReader {
     private void loadUnlessUnrelated(Path file) throws IOException {
         try {
             DefinitionLinter findings = new DefinitionLinter();
-            List<YamlValue> roots = YamlOrJsonParser.documents(file, UserTextFileReader.read(file), findings, anchors);
+            List<YamlValue> roots = YamlOrJsonParser.documents(file, TextFileReader.read(file), findings, references);
             if (roots.stream().allMatch(UnrelatedFileDetector::isUnrelated)) {
                 unrelated.add(file);
             } else {
@@ -183,7 +183,7 @@ public final class ApplyFileReader {
         List<YamlValue> sections = new ArrayList<>();
         for (YamlValue value : root.pairs(Integer.MAX_VALUE)) {
             if (value.key().startsWith("x-")) {
-                anchors.requireReferenced(value);
+                references.requireReferenced(value);
             } else {
                 sections.add(value);
             }

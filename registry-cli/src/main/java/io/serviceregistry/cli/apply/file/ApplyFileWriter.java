@@ -20,7 +20,7 @@ import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.Probe;
-import io.serviceregistry.client.Rule;
+import io.serviceregistry.client.internal.admin.Rules;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
@@ -48,7 +48,9 @@ public final class ApplyFileWriter {
             .build();
 
     private final ApplySet set;
-    private final Map<String, List<ObjectNode>> sections = new TreeMap<>();
+
+    /** The text of each entry, without the line that starts its section. */
+    private final Map<String, List<String>> sections = new TreeMap<>();
 
     public ApplyFileWriter(ApplySet set) {
         this.set = set;
@@ -97,24 +99,27 @@ public final class ApplyFileWriter {
                             + " in a set; export several sets with --service and --keys)");
         }
         Map<String, String> files = new LinkedHashMap<>();
-        for (Map.Entry<String, List<ObjectNode>> section : sections.entrySet()) {
-            Iterator<ObjectNode> entries = section.getValue().iterator();
+        sections.forEach((section, texts) -> {
+            Iterator<String> entries = texts.iterator();
             for (int number = 1; entries.hasNext(); number++) {
-                List<ObjectNode> part = new ArrayList<>();
+                StringBuilder file = new StringBuilder(section + ":\n");
                 for (int bytes = 0; bytes < MAX_FILE_BYTES && entries.hasNext(); ) {
-                    ObjectNode entry = entries.next();
-                    part.add(entry);
-                    bytes += yaml(section.getKey(), List.of(entry)).getBytes(UTF_8).length;
+                    String entry = entries.next();
+                    file.append(entry);
+                    bytes += entry.getBytes(UTF_8).length;
                 }
-                files.put(section.getKey() + (number == 1 ? "" : "-" + number) + ".yaml", yaml(section.getKey(), part));
+                files.put(section + (number == 1 ? "" : "-" + number) + ".yaml", file.toString());
             }
-        }
+        });
         files.put("set.yaml", yaml("set", set.name())); // last, so that apply rejects an interrupted export
         return files;
     }
 
     private Optional<String> add(String section, ObjectNode entry, ManagedResource resource) throws IOException {
         String text = yaml(section, List.of(entry));
+        if (text.endsWith("\n...\n")) { // follows a value that ends in blank lines, and would end the document
+            text = text.substring(0, text.lastIndexOf("..."));
+        }
         if (text.getBytes(UTF_8).length > MAX_FILE_BYTES) {
             return Optional.of("it is too large");
         }
@@ -129,7 +134,7 @@ public final class ApplyFileWriter {
                 .findFirst()
                 .map(field -> "the format cannot express its " + field.getKey() + " (" + field.getValue() + ')');
         if (lost.isEmpty()) {
-            sections.computeIfAbsent(section, name -> new ArrayList<>()).add(entry);
+            sections.computeIfAbsent(section, name -> new ArrayList<>()).add(text.substring(text.indexOf('\n') + 1));
         }
         return lost;
     }
@@ -161,8 +166,8 @@ public final class ApplyFileWriter {
     }
 
     private static ObjectNode grant(GrantResource resource) {
-        ObjectNode entry = YAML.createObjectNode().put("who", resource.grant().who());
-        resource.grant().rules().stream().map(Rule::toString).forEach(entry.putArray("allow")::add);
+        ObjectNode entry = YAML.createObjectNode().put("who", resource.grant().getWho());
+        resource.grant().getRulesList().stream().map(Rules::format).forEach(entry.putArray("allow")::add);
         putUnless(entry, "note", resource.ownNote(), "");
         return entry;
     }
@@ -176,6 +181,7 @@ public final class ApplyFileWriter {
         putUnless(entry, "endpoints", instance.endpoints(), List.of());
         putUnless(entry, "zone", spec.zone(), "");
         putUnless(entry, "tags", spec.tags(), Set.of());
+        putUnless(entry, "exclusive-tags", spec.exclusiveTags(), Set.of());
         putUnless(entry, "metadata", instance.ownMetadata(), Map.of());
         putUnless(entry, "weight", spec.weight(), InstanceSpec.DEFAULT_WEIGHT);
         List<ObjectNode> checks = spec.checks().stream()

@@ -2,7 +2,7 @@ package io.serviceregistry.cli.apply.file;
 
 import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.cli.text.Glob;
-import io.serviceregistry.cli.text.UserTextFileReader;
+import io.serviceregistry.internal.file.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ final class IgnoreList {
         Path file = top.resolve(FILE_NAME);
         try {
             List<String> lines =
-                    Files.exists(file) ? UserTextFileReader.read(file).lines().toList() : List.of();
+                    Files.exists(file) ? TextFileReader.read(file).lines().toList() : List.of();
             for (int i = 0; i < lines.size(); i++) {
                 add(lines.get(i).strip(), file + ":" + (i + 1));
             }

@@ -10,7 +10,10 @@ import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.json.AccessControlJson;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.cli.output.text.AccessControlFormatter;
-import io.serviceregistry.client.AccessMode;
+import io.serviceregistry.cli.text.EnumNames;
+import io.serviceregistry.proto.v1.AccessMode;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.SetAccessModeRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,7 +35,7 @@ public final class AccessControlCliCommand extends CommandGroup {
         @Override
         protected void execute() {
             MissingPermissionsReport report =
-                    MissingPermissionsReport.gather(session.client(), session.allAddresses(), within.value());
+                    MissingPermissionsReport.gather(session.admin(), session.allAddresses(), within.value());
             print(session, report);
             exitWith((report.isSafeToEnforce() ? CliExitCode.OK : CliExitCode.FAILED).number());
         }
@@ -51,7 +54,7 @@ public final class AccessControlCliCommand extends CommandGroup {
         protected void execute() {
             if (!force) {
                 MissingPermissionsReport report =
-                        MissingPermissionsReport.gather(session.client(), session.allAddresses(), within.value());
+                        MissingPermissionsReport.gather(session.admin(), session.allAddresses(), within.value());
                 if (!report.isSafeToEnforce()) {
                     print(session, report);
                     throw new CliException(
@@ -61,7 +64,7 @@ public final class AccessControlCliCommand extends CommandGroup {
                                     + " --force skips the check");
                 }
             }
-            set(session, AccessMode.CLOSED);
+            set(session, AccessMode.ACCESS_MODE_CLOSED);
         }
     }
 
@@ -76,7 +79,7 @@ public final class AccessControlCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            set(session, AccessMode.OPEN);
+            set(session, AccessMode.ACCESS_MODE_OPEN);
         }
     }
 
@@ -85,8 +88,12 @@ public final class AccessControlCliCommand extends CommandGroup {
     }
 
     private static void set(CliInvocationContext session, AccessMode mode) {
-        long revision = session.client().setAccessMode(mode).revision();
-        String word = AccessControlFormatter.modeName(mode);
+        var request = SetAccessModeRequest.newBuilder().setMode(mode).build();
+        long revision = session.admin()
+                .call(AccessServiceGrpc.getSetAccessModeMethod(), request)
+                .getHeader()
+                .getRevision();
+        String word = EnumNames.lowerCase(mode);
         session.print(
                 WriteResultJson.empty().put("access", word).put("revision", revision),
                 "Access mode set to " + word + ": revision " + revision);

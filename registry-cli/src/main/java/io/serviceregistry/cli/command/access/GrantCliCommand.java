@@ -3,17 +3,17 @@ package io.serviceregistry.cli.command.access;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.command.common.CommandGroup;
+import io.serviceregistry.cli.command.common.GrantListing;
 import io.serviceregistry.cli.command.common.PagedListing;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
 import io.serviceregistry.cli.command.option.GrantOptions;
 import io.serviceregistry.cli.output.json.AccessControlJson;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.cli.output.text.AccessControlFormatter;
-import io.serviceregistry.client.Grant;
-import io.serviceregistry.client.GrantPage;
-import io.serviceregistry.client.GrantRequest;
-import io.serviceregistry.client.ReadOptions;
-import java.util.List;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.Grant;
+import io.serviceregistry.proto.v1.RevokeGrantRequest;
+import io.serviceregistry.proto.v1.SetGrantRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -41,11 +41,12 @@ public final class GrantCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            GrantRequest request = grant.request(principal(who), "");
+            SetGrantRequest request = grant.request(principal(who), "");
             session.print(
-                    AccessControlJson.granted(request, session.client().setGrant(request)),
+                    AccessControlJson.granted(
+                            request, session.admin().call(AccessServiceGrpc.getSetGrantMethod(), request)),
                     AccessControlFormatter.granted(request));
-            GrantWarnings.of(request.rules()).forEach(session::noticeUnlessJson);
+            GrantWarnings.of(request.getRulesList()).forEach(session::noticeUnlessJson);
         }
     }
 
@@ -57,7 +58,13 @@ public final class GrantCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            list(session, "", consistency.options());
+            PagedListing<Grant> all = GrantListing.fetchAll(session.admin(), consistency.options());
+            session.print(AccessControlJson.grants(all.header(), all.items()), () -> {
+                session.terminal()
+                        .print(AccessControlFormatter.grants(
+                                all.items(), all.header().registryTimeMillis()));
+                session.terminal().print(all.footer());
+            });
         }
     }
 
@@ -78,7 +85,7 @@ public final class GrantCliCommand extends CommandGroup {
     }
 
     /** Returns the caller name without surrounding whitespace. Rejects a token secret, which would be written to the Raft log. */
-    private static String principal(String given) {
+    static String principal(String given) {
         if (given.matches("(?s).*reg_.+_[0-9a-f]{64}.*")) {
             throw new IllegalArgumentException("that is a token, reg_NAME_SECRET (expected: token:NAME)");
         }
@@ -87,26 +94,14 @@ public final class GrantCliCommand extends CommandGroup {
 
     static void revoke(CliInvocationContext session, String given) {
         String principal = principal(given);
-        long revision = session.client().revokeGrant(principal).revision();
+        long revision = session.admin()
+                .call(
+                        AccessServiceGrpc.getRevokeGrantMethod(),
+                        RevokeGrantRequest.newBuilder().setWho(principal).build())
+                .getHeader()
+                .getRevision();
         session.print(
                 WriteResultJson.empty().put("who", principal).put("revision", revision),
                 "Revoked " + principal + ": revision " + revision);
-    }
-
-    /** Prints the grants whose caller name starts with the prefix. */
-    static void list(CliInvocationContext session, String prefix, ReadOptions read) {
-        PagedListing<Grant> all = PagedListing.fetchAll(
-                token -> session.client().listGrants(token, read),
-                GrantPage::grants,
-                GrantPage::nextPageToken,
-                GrantPage::header);
-        List<Grant> grants = all.items().stream()
-                .filter(grant -> grant.who().startsWith(prefix))
-                .toList();
-        long now = all.header().registryTimeMillis();
-        session.print(AccessControlJson.grants(all.header(), grants), () -> {
-            session.terminal().print(AccessControlFormatter.grants(grants, now));
-            session.terminal().print(all.footer());
-        });
     }
 }

@@ -3,8 +3,10 @@ package io.serviceregistry.cli.command.access;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CliCredentials;
 import io.serviceregistry.cli.command.common.CliCredentials.LoginToken;
+import io.serviceregistry.cli.login.BrowserFlow;
 import io.serviceregistry.cli.login.DeviceFlow;
 import io.serviceregistry.cli.login.IdentityProvider;
+import io.serviceregistry.cli.login.LocalBrowser;
 import io.serviceregistry.cli.login.Login;
 import io.serviceregistry.cli.login.LoginFile;
 import io.serviceregistry.cli.login.LoginTarget;
@@ -17,15 +19,20 @@ import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.json.AccessControlJson;
 import io.serviceregistry.cli.output.text.AccessControlFormatter;
 import io.serviceregistry.cli.text.GrpcAddress;
-import io.serviceregistry.client.AccessMode;
 import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.ErrorReason;
-import io.serviceregistry.client.Identity;
-import io.serviceregistry.client.Member;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
-import io.serviceregistry.client.SignOnSettings;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.proto.v1.AccessMode;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.DescribeSignOnResponse;
+import io.serviceregistry.proto.v1.ListGrantsRequest;
+import io.serviceregistry.proto.v1.Member;
+import io.serviceregistry.proto.v1.SignOnProvider;
+import io.serviceregistry.proto.v1.WhoAmIResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -33,6 +40,7 @@ import java.security.SecureRandom;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,10 +50,24 @@ import picocli.CommandLine.Option;
         name = "login",
         description = {
             "Sign in to a cluster with single sign-on.",
-            "Prints a link and a code, which you confirm in a browser on any device. Later commands with the same --address and"
-                    + " --ca use the login and renew it, unless they are given a token or a client certificate."
+            "Opens the sign-in page in your browser. Over SSH, it prints a link and a code, which you confirm on any device. Later"
+                    + " commands with the same --address and --ca use the login and renew it, unless they are given a token or a client certificate."
         })
 public final class LoginCommand extends CliCommand {
+    private enum Flow {
+        AUTO,
+        BROWSER,
+        DEVICE
+    }
+
+    @Option(
+            names = "--flow",
+            paramLabel = "FLOW",
+            description =
+                    "How to sign in: browser (on this machine), device (with a code, on any device) or auto. Default: auto, which"
+                            + " uses the browser if this machine has one and the provider allows it.")
+    private Flow flow = Flow.AUTO;
+
     @Option(
             names = "--provider-ca",
             paramLabel = "FILE",
@@ -56,25 +78,26 @@ public final class LoginCommand extends CliCommand {
     protected void execute() throws InterruptedException {
         List<String> addresses = session.allAddresses();
         ClientTls tls = tlsWithoutCertificate();
-        SignOnSettings cluster;
+        DescribeSignOnResponse cluster;
         try (RegistryClient anonymous = session.connect(addresses, new CliCredentials(tls, null, null))) {
-            cluster = anonymous.describeSignOn();
+            cluster = AdminCalls.of(anonymous).call(AccessServiceGrpc.getDescribeSignOnMethod());
         }
-        SignOnSettings.Provider provider = cluster.provider();
-        String clusterId = cluster.header().clusterId();
-        if (provider == null) {
+        SignOnProvider provider = cluster.getProvider();
+        String clusterId = cluster.getHeader().getClusterId();
+        if (!cluster.hasProvider()) {
             throw new CliException(
                     CliExitCode.FAILED,
                     "NO_SIGN_ON",
-                    "node " + cluster.header().nodeId() + " of cluster " + clusterId
+                    "node " + cluster.getHeader().getNodeId() + " of cluster " + clusterId
                             + " has no single sign-on: set ui.oidc-client-id on every node, or pass a token with --token-file");
         }
-        if (cluster.foundingId() == 0) {
+        if (cluster.getHeader().getFoundingId() == 0) {
             throw new CliException(
                     CliExitCode.UNAVAILABLE,
                     "NOT_READY",
-                    "node " + cluster.header().nodeId() + " does not know the bootstrap id, to which a login is bound:"
-                            + " retry when the cluster has a leader, and feature level 6 or higher");
+                    "node " + cluster.getHeader().getNodeId()
+                            + " does not know the bootstrap id, to which a login is bound:"
+                            + " retry when the cluster has a leader");
         }
         if (tls == null
                 && addresses.stream()
@@ -88,19 +111,22 @@ public final class LoginCommand extends CliCommand {
         try {
             IdentityProvider endpoints =
                     IdentityProvider.discover(provider, ca, session.options().timeout());
-            response = new DeviceFlow(endpoints, session.clock(), new SecureRandom())
-                    .run((page, code) -> prompt(clusterId, page, code));
+            response = signIn(endpoints, clusterId);
             tokens = response.tokens(session.clock().now(), "");
         } catch (ProviderException e) {
             throw e.kind() == ProviderException.Kind.UNAVAILABLE
                     ? new CliException(CliExitCode.UNAVAILABLE, "PROVIDER_UNAVAILABLE", e.reason())
                     : loginFailed(e.reason());
         }
-        LoginToken token = new LoginToken(tokens::jwt, clusterId, cluster.foundingId());
+        LoginToken token =
+                new LoginToken(tokens::jwt, clusterId, cluster.getHeader().getFoundingId());
         try (RegistryClient client = session.connect(addresses, new CliCredentials(tls, null, null, token))) {
-            Identity identity = verify(client, response);
+            WhoAmIResponse identity = verify(client, response);
             LoginTarget target = new LoginTarget(
-                    withMembers(addresses, client), LoginTarget.trustOf(tls), clusterId, cluster.foundingId());
+                    withMembers(addresses, client),
+                    LoginTarget.trustOf(tls),
+                    clusterId,
+                    cluster.getHeader().getFoundingId());
             store(new Login(target, provider, ca, session.clock().now(), tokens));
             report(identity, tokens);
         }
@@ -112,6 +138,39 @@ public final class LoginCommand extends CliCommand {
         return tls == null ? null : tls.roots().map(ClientTls::trusting).orElseGet(ClientTls::trustingJvmRoots);
     }
 
+    private TokenResponse signIn(IdentityProvider provider, String clusterId)
+            throws ProviderException, InterruptedException {
+        SecureRandom random = new SecureRandom();
+        Optional<LocalBrowser> browser = LocalBrowser.find(session::variable);
+        if (flow == Flow.BROWSER || (flow == Flow.AUTO && browser.isPresent())) {
+            try (BrowserFlow signIn = new BrowserFlow(provider, session.clock(), random)) {
+                if (open(signIn, browser)) {
+                    notice("To sign in to the cluster " + clusterId
+                            + ", continue in your browser, or open this page on this machine:");
+                    notice("  " + signIn.page());
+                    notice("If the page rejects the redirect URI " + signIn.redirectUri() + ", use --flow device.");
+                    return signIn.awaitTokens();
+                }
+            } catch (IOException e) {
+                throw loginFailed(
+                        "cannot listen for the browser's redirect: " + e.getMessage() + "; use --flow device");
+            }
+        }
+        return new DeviceFlow(provider, session.clock(), random).run((page, code) -> prompt(clusterId, page, code));
+    }
+
+    /** Opens the sign-in page. Returns false if the device flow must be used instead. */
+    private boolean open(BrowserFlow signIn, Optional<LocalBrowser> browser)
+            throws ProviderException, InterruptedException {
+        if (flow == Flow.AUTO && signIn.isRejected()) {
+            notice("Using a code, because the identity provider does not accept the redirect URI "
+                    + signIn.redirectUri() + " or the browser flow.");
+            return false;
+        }
+        boolean opened = browser.isPresent() && browser.get().open(signIn.page());
+        return opened || flow == Flow.BROWSER;
+    }
+
     private void prompt(String clusterId, URI page, String code) {
         notice("To sign in to the cluster " + clusterId
                 + ", open this page in a browser, and enter or confirm the code " + code + ':');
@@ -119,13 +178,14 @@ public final class LoginCommand extends CliCommand {
     }
 
     /** Returns the identity that the nodes derive from the token, or throws with their reason for rejecting it. */
-    private static Identity verify(RegistryClient client, TokenResponse response) {
+    private static WhoAmIResponse verify(RegistryClient client, TokenResponse response) {
         try {
-            Identity identity = client.whoAmI();
-            if (identity.names().isEmpty()) {
+            WhoAmIResponse identity = AdminCalls.of(client).call(AccessServiceGrpc.getWhoAmIMethod());
+            if (identity.getNamesList().isEmpty()) {
                 // An open cluster treats an invalid token as none. Only a call that always needs a permission reports
                 // why.
-                client.listGrants("", ReadOptions.local());
+                var local = ListGrantsRequest.newBuilder().setRead(AdminCalls.readOptions(ReadOptions.local()));
+                AdminCalls.of(client).call(AccessServiceGrpc.getListGrantsMethod(), local.build());
             }
             return identity;
         } catch (RegistryException e) {
@@ -145,8 +205,8 @@ public final class LoginCommand extends CliCommand {
     private static List<String> withMembers(List<String> addresses, RegistryClient client) {
         List<String> all = new ArrayList<>(addresses);
         try {
-            client.listMembers().members().stream()
-                    .map(Member::grpcAddress)
+            AdminCalls.of(client).call(AdminServiceGrpc.getListMembersMethod()).getMembersList().stream()
+                    .map(Member::getGrpcAddress)
                     .filter(address -> !address.isEmpty())
                     .forEach(all::add);
         } catch (RegistryException ignored) {
@@ -167,15 +227,15 @@ public final class LoginCommand extends CliCommand {
         }
     }
 
-    private void report(Identity identity, LoginTokens tokens) {
-        String clusterId = identity.header().clusterId();
+    private void report(WhoAmIResponse identity, LoginTokens tokens) {
+        String clusterId = identity.getHeader().getClusterId();
         session.print(
                 AccessControlJson.identity(identity).put("cluster", clusterId).put("renewable", tokens.isRenewable()),
                 () -> {
                     notice("Signed in to the cluster " + clusterId + '.');
                     session.terminal().print(AccessControlFormatter.identity(identity));
                 });
-        if (identity.rules().isEmpty() && identity.mode() == AccessMode.CLOSED) {
+        if (identity.getRulesList().isEmpty() && identity.getMode() == AccessMode.ACCESS_MODE_CLOSED) {
             notice(
                     "warning: no grant gives you a permission. An administrator can add one for your names with 'grant set'.");
         }

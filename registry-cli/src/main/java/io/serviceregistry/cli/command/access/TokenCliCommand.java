@@ -1,16 +1,30 @@
 package io.serviceregistry.cli.command.access;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CommandGroup;
+import io.serviceregistry.cli.command.common.GrantListing;
+import io.serviceregistry.cli.command.common.PagedListing;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
+import io.serviceregistry.cli.command.option.GrantLifetimeOption;
 import io.serviceregistry.cli.command.option.GrantOptions;
+import io.serviceregistry.cli.command.option.OverlapOption;
 import io.serviceregistry.cli.output.json.AccessControlJson;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.cli.output.text.AccessControlFormatter;
-import io.serviceregistry.client.GrantRequest;
-import io.serviceregistry.client.RegistryClient;
-import io.serviceregistry.client.Token;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.client.internal.admin.Token;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.Grant;
+import io.serviceregistry.proto.v1.Member;
+import io.serviceregistry.proto.v1.RotateTokenRequest;
+import io.serviceregistry.proto.v1.RotateTokenResponse;
+import io.serviceregistry.proto.v1.SetGrantRequest;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,7 +32,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code token} commands, which manage tokens. Secrets are generated locally, and only their hashes reach the registry. */
-@Command(name = "token", description = "Create, list and revoke tokens.")
+@Command(name = "token", description = "Create, list, rotate and revoke tokens.")
 public final class TokenCliCommand extends CommandGroup {
     @Command(
             name = "new",
@@ -95,18 +109,60 @@ public final class TokenCliCommand extends CommandGroup {
         @Override
         protected void execute() {
             Token token = Token.generate(name);
-            GrantRequest request = grant.request(token.who(), token.hash());
-            RegistryClient client = session.client(); // fail before a file is written
-            output.deliver(session, token, () -> AccessControlJson.granted(request, client.setGrant(request)));
+            SetGrantRequest request = grant.request(token.who(), token.hash());
+            AdminCalls admin = session.admin(); // fail before a file is written
+            output.deliver(
+                    session,
+                    token,
+                    () -> AccessControlJson.granted(
+                            request, admin.call(AccessServiceGrpc.getSetGrantMethod(), request)));
             session.noticeUnlessJson(AccessControlFormatter.granted(request));
-            GrantWarnings.of(request.rules()).forEach(session::noticeUnlessJson);
+            GrantWarnings.of(request.getRulesList()).forEach(session::noticeUnlessJson);
+        }
+    }
+
+    @Command(
+            name = "rotate",
+            description = {
+                "Give a token a new secret, and keep its name and rules.",
+                "The new secret is shown only once. The previous one stays valid during the overlap."
+            })
+    public static final class Rotate extends NamedTokenCommand {
+
+        @Mixin
+        private OverlapOption overlap = new OverlapOption();
+
+        @Mixin
+        private GrantLifetimeOption lifetime = new GrantLifetimeOption();
+
+        @Mixin
+        private NewTokenWriter output = new NewTokenWriter();
+
+        @Override
+        protected void execute() {
+            Token token = Token.generate(GrantCliCommand.principal(name).replaceFirst("^token:", ""));
+            RotateTokenRequest.Builder request = overlap.request(token);
+            lifetime.millis().ifPresent(request::setExpiresAfterMillis);
+            AdminCalls admin = session.admin(); // fail before a file is written
+            output.deliver(
+                    session,
+                    token,
+                    () -> WriteResultJson.empty()
+                            .put("who", token.who())
+                            .put("token_hash", token.hash())
+                            .put(
+                                    "revision",
+                                    admin.call(AccessServiceGrpc.getRotateTokenMethod(), request.build())
+                                            .getHeader()
+                                            .getRevision()));
+            session.noticeUnlessJson(overlap.describe(token));
         }
     }
 
     @Command(
             name = "list",
             description = {
-                "List the tokens, without their secrets.",
+                "List the tokens, and when each of their secrets was last used.",
                 "Operator tokens are not listed. They are in the auth.operators file of each node."
             })
     public static final class ListAll extends CliCommand {
@@ -116,16 +172,74 @@ public final class TokenCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            GrantCliCommand.list(session, "token:", consistency.options());
+            PagedListing<Grant> all = GrantListing.fetchAll(session.admin(), consistency.options());
+            List<Grant> tokens = all.items().stream()
+                    .filter(grant -> grant.getWho().startsWith("token:"))
+                    .toList();
+            List<String> unreported = nodesThatCannotRecord();
+            ObjectNode json = AccessControlJson.grants(all.header(), tokens);
+            unreported.forEach(json.putArray("incomplete")::add);
+            session.print(json, () -> {
+                session.terminal()
+                        .print(AccessControlFormatter.tokens(
+                                tokens,
+                                all.header().registryTimeMillis(),
+                                session.clock().now()));
+                session.terminal().print(all.footer());
+            });
+            if (!unreported.isEmpty()) {
+                session.noticeUnlessJson(
+                        "Warning: LAST USED may lack the latest uses on nodes that are unreachable or not ready: "
+                                + String.join(", ", unreported) + '.');
+            }
+        }
+
+        private List<String> nodesThatCannotRecord() {
+            Map<String, Boolean> ready = new TreeMap<>();
+            for (Member member : session.admin()
+                    .call(AdminServiceGrpc.getListMembersMethod())
+                    .getMembersList()) {
+                ready.put(member.getNodeId(), member.getStatus().getReady());
+                member.getStatus()
+                        .getReplicasList()
+                        .forEach(replica -> ready.merge(replica.getNodeId(), replica.getReady(), Boolean::logicalOr));
+            }
+            ready.values().removeIf(Boolean::booleanValue);
+            return List.copyOf(ready.keySet());
         }
     }
 
     @Command(name = "revoke", description = "Revoke a token on all nodes.")
     public static final class Revoke extends NamedTokenCommand {
 
+        @Option(
+                names = "--previous",
+                description = "Revoke only the previous secrets, which ends the overlap of a rotation.")
+        private boolean previous;
+
         @Override
         protected void execute() {
-            GrantCliCommand.revoke(session, name.startsWith("token:") ? name : "token:" + name);
+            String who = GrantCliCommand.principal(name.startsWith("token:") ? name : "token:" + name);
+            if (!previous) {
+                GrantCliCommand.revoke(session, who);
+                return;
+            }
+            RotateTokenResponse response = session.admin()
+                    .call(
+                            AccessServiceGrpc.getRotateTokenMethod(),
+                            RotateTokenRequest.newBuilder()
+                                    .setWho(who)
+                                    .setOverlapMillis(0)
+                                    .build());
+            long revision = response.getHeader().getRevision();
+            session.print(
+                    WriteResultJson.empty()
+                            .put("who", who)
+                            .put("revision", revision)
+                            .put("unchanged", response.getUnchanged()),
+                    response.getUnchanged()
+                            ? who + " has no previous secret; nothing was changed"
+                            : "Revoked the previous secrets of " + who + ": revision " + revision);
         }
     }
 

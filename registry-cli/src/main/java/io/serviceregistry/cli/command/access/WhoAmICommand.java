@@ -3,7 +3,8 @@ package io.serviceregistry.cli.command.access;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.output.json.AccessControlJson;
 import io.serviceregistry.cli.output.text.AccessControlFormatter;
-import io.serviceregistry.client.Identity;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.WhoAmIResponse;
 import picocli.CommandLine.Command;
 
 /** The {@code whoami} command, which prints the caller's identity and permissions. */
@@ -12,7 +13,7 @@ public final class WhoAmICommand extends CliCommand {
 
     @Override
     protected void execute() {
-        Identity identity = session.client().whoAmI();
+        WhoAmIResponse identity = session.admin().call(AccessServiceGrpc.getWhoAmIMethod());
         session.print(AccessControlJson.identity(identity), AccessControlFormatter.identity(identity));
     }
 }

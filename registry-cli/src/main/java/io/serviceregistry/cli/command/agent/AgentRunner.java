@@ -14,18 +14,23 @@ import io.serviceregistry.cli.agent.docker.DockerWatcher;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.command.common.SignalHandlers;
 import io.serviceregistry.cli.definition.DefinitionFileWatcher;
+import io.serviceregistry.cli.definition.DefinitionLinter;
 import io.serviceregistry.cli.definition.InstanceDefinitionSet;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.TerminalEscaper;
-import io.serviceregistry.cli.text.UserTextFileReader;
+import io.serviceregistry.cli.time.PollingDeadline;
+import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.internal.file.InvalidTextException;
+import io.serviceregistry.internal.file.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,21 +48,26 @@ final class AgentRunner {
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(15);
     /** Timeout of the last lease renewal before a restart. Short, because the leases keep running out while a renewal fails. */
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(3);
+    /** How long a restart retries a failed write of the state file. With the last renewal, it fits into the shutdown timeout. */
+    private static final Duration SAVE_TIMEOUT = Duration.ofSeconds(10);
 
     private final CliInvocationContext session;
     private final AgentCommand options;
+    private final String namespace;
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     private volatile boolean restarting;
 
     AgentRunner(CliInvocationContext session, AgentCommand options) {
         this.session = session;
         this.options = options;
+        this.namespace = session.namespaceVariable().orElse(InstanceKey.DEFAULT_NAMESPACE);
     }
 
     /** Runs the agent until it stops, and returns the exit code. */
     int run() throws InterruptedException {
         checkOptions();
-        DefinitionFileWatcher files = options.config == null ? null : new DefinitionFileWatcher(options.config);
+        DefinitionFileWatcher files =
+                options.config == null ? null : new DefinitionFileWatcher(options.config, namespace);
         String token = options.apiTokenFile == null ? null : token(options.apiTokenFile);
         ConsulAgentRunner consul = options.consul.isEnabled()
                 ? new ConsulAgentRunner(session, options.consul, options.allowedHosts, options.allowedIgnored)
@@ -86,10 +96,11 @@ final class AgentRunner {
         RegistryClient client = session.connect(
                 session.allAddresses(), session.credentialsResolver().withoutLogin());
         boolean keepRegistered = false;
+        boolean stateLost = false;
         try (AgentCheckRunner checker = new AgentCheckRunner(client, this::log)) {
             Agent agent = new Agent(client, checker, session.clock(), options.drain, this::log);
             agent.takeOver(savedState());
-            try (AgentApiServer api = new AgentApiServer(agent, client, addresses, token, this::log)) {
+            try (AgentApiServer api = new AgentApiServer(agent, client, namespace, addresses, token, this::log)) {
                 if (options.apiPort != null) {
                     log("API at " + api.listen(options.apiPort));
                 }
@@ -99,7 +110,7 @@ final class AgentRunner {
                 serve(agent, files);
                 if (restarting) {
                     keepRegistered = true;
-                    prepareRestart(agent);
+                    stateLost = !prepareRestart(agent);
                 }
             } finally {
                 if (consul != null) {
@@ -113,7 +124,7 @@ final class AgentRunner {
             session.terminal().flush(); // the JVM may halt as soon as the shutdown hook returns
             stopped.complete(true);
         }
-        return CliExitCode.OK.number();
+        return (stateLost ? CliExitCode.FAILED : CliExitCode.OK).number();
     }
 
     private void serve(Agent agent, @Nullable DefinitionFileWatcher files) throws InterruptedException {
@@ -124,7 +135,10 @@ final class AgentRunner {
         Optional<DockerWatcher> docker = Optional.ofNullable(options.dockerSocket)
                 .map(socket -> Path.of(socket.toString().replaceFirst("^unix:", ""))) // accepts the DOCKER_HOST format
                 .map(socket -> new DockerWatcher(
-                        socket, containers -> agent.define(InstanceDefinitionSource.DOCKER, containers)));
+                        socket,
+                        namespace,
+                        containers -> agent.define(InstanceDefinitionSource.DOCKER, containers),
+                        agent::onContainerCrash));
         try {
             if (files != null) {
                 applyDefinitions(files, agent);
@@ -152,22 +166,31 @@ final class AgentRunner {
         }
     }
 
-    private void prepareRestart(Agent agent) {
+    /** Returns false if the state is lost. */
+    private boolean prepareRestart(Agent agent) throws InterruptedException {
         List<SavedAgentInstance> state = agent.handOver();
-        try {
-            if (options.stateFile != null) {
-                new AgentStateFile(options.stateFile)
-                        .save(state, session.clock().now());
-            }
-        } catch (IOException e) {
-            log("cannot write --state-file " + options.stateFile + ": " + e);
-        }
+        boolean saved = options.stateFile == null || save(options.stateFile, state);
         boolean renewed = agent.flush()
                 .handle((done, failure) -> failure == null)
                 .completeOnTimeout(false, FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
-        log("Exiting for a restart; instances that stay registered for their TTL: " + state.size()
+        log("Exiting for a restart; the instances stay registered for their TTL"
                 + (renewed ? "" : "; the last renewal failed"));
+        return saved;
+    }
+
+    /** Writes the state file, and retries for a while if that fails. The client keeps renewing the leases meanwhile. */
+    private boolean save(Path file, List<SavedAgentInstance> state) throws InterruptedException {
+        PollingDeadline deadline = PollingDeadline.of(session.clock(), SAVE_TIMEOUT, Duration.ofSeconds(1));
+        do {
+            try {
+                new AgentStateFile(file).save(state, session.clock().now());
+                return true;
+            } catch (IOException e) {
+                log("cannot write --state-file " + file + ": " + e);
+            }
+        } while (deadline.pause());
+        return false;
     }
 
     private void reload(DefinitionFileWatcher files, Agent agent) {
@@ -198,7 +221,9 @@ final class AgentRunner {
                 .join();
     }
 
-    private boolean validate(InstanceDefinitionSet definitions, List<String> warnings) {
+    private boolean validate(InstanceDefinitionSet definitions, List<String> fileWarnings) {
+        List<String> warnings = new ArrayList<>(fileWarnings);
+        definitions.instances().values().forEach(each -> warnings.addAll(DefinitionLinter.exitCodeWarnings(each)));
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("instances", definitions.instances().size());
@@ -261,7 +286,7 @@ final class AgentRunner {
 
     private String token(Path file) {
         try {
-            String token = UserTextFileReader.read(file).strip();
+            String token = TextFileReader.read(file).strip();
             require(
                     token.matches("[!-~]{16,}"),
                     "--api-token-file " + file + " (expected: one word of 16 or more ASCII characters)");
@@ -270,6 +295,8 @@ final class AgentRunner {
                         + " contains quotes, JSON or an assignment: callers must send its entire content as the token");
             }
             return token;
+        } catch (InvalidTextException e) {
+            throw new CliException(CliExitCode.USAGE, "USAGE", "--api-token-file " + file + ": " + e.getMessage());
         } catch (IOException e) {
             throw new CliException(CliExitCode.USAGE, "USAGE", "--api-token-file cannot be read: " + e.getMessage());
         }

@@ -56,7 +56,8 @@ final class ConsulAgentArguments {
             paramLabel = "HOST:PORT",
             split = ",",
             description =
-                    "Addresses of the Consul API of the nodes or their load balancer. Default: derived from --address.")
+                    "Addresses of the Consul API of the nodes or their load balancer. Required if a load balancer serves it at"
+                            + " another port than the nodes do. Default: learned from the nodes.")
     List<String> servers = new ArrayList<>();
 
     @Option(

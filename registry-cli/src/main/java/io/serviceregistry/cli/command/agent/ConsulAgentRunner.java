@@ -5,12 +5,8 @@ import static io.serviceregistry.cli.command.agent.AgentRunner.require;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.serviceregistry.cli.agent.api.AgentListenAddresses;
+import io.serviceregistry.cli.agent.api.AgentListener;
 import io.serviceregistry.cli.agent.check.AgentCheckRunner;
 import io.serviceregistry.cli.agent.consul.ConsulAgent;
 import io.serviceregistry.cli.agent.consul.ConsulAgentOptions;
@@ -31,7 +27,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +43,7 @@ final class ConsulAgentRunner {
     private final AgentListenAddresses addresses;
     private final String node;
     private volatile @Nullable ConsulAgent agent;
-    private @Nullable EventLoopGroup eventLoop;
+    private @Nullable AgentListener listener;
 
     /** Validates the options and reads the configuration files. */
     ConsulAgentRunner(
@@ -135,29 +130,30 @@ final class ConsulAgentRunner {
     /** Starts the Consul API and the node. {@code onLeave} runs if a caller makes the node leave. */
     void start(RegistryClient client, AgentCheckRunner checks, Runnable onLeave, Consumer<String> log) {
         CliCredentials credentials = session.credentialsResolver().withoutLogin();
-        eventLoop = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("consul-api", true), NioIoHandler.newFactory());
-        EventLoop loop = eventLoop.next();
+        AgentListener api = new AgentListener("Consul API", "consul-api", addresses, log);
+        listener = api;
         ConsulUpstream upstream = new ConsulUpstream(
-                loop,
+                api.loop(),
                 session.clock(),
                 new AgentIdentity(credentials.tls(), credentials.tokenFile(), credentials.token()),
                 node);
         ConsulAgent created = new ConsulAgent(options, config, upstream, checks, session.clock(), log);
         // Bind first, so that a second agent fails before it touches the state of the running one.
-        Optional<String> urls = findPort()
-                .map(port -> new ConsulProxyServer(loop, addresses, created, upstream, onLeave, log).listen(port));
+        Optional<String> urls =
+                findPort().map(port -> new ConsulProxyServer(api, created, upstream, onLeave).listen(port));
         try {
-            created.start(new UpstreamNodeFinder(
-                    client,
-                    session.allAddresses(),
-                    arguments.servers.stream().map(String::strip).toList(),
-                    upstream));
+            created.start(
+                    new UpstreamNodeFinder(
+                            client,
+                            session.allAddresses(),
+                            arguments.servers.stream().map(String::strip).toList(),
+                            upstream),
+                    findPort().orElse(-1));
         } catch (IOException e) {
             throw new CliException(
                     CliExitCode.USAGE,
                     "USAGE",
-                    "cannot use " + e.getMessage() + "; delete the file, or pass another --consul-data-dir");
+                    "cannot use " + e.getMessage() + "; correct that, or pass another --consul-data-dir");
         } catch (DefinitionException e) {
             throw new CliException(CliExitCode.USAGE, "USAGE", e.getMessage());
         }
@@ -181,10 +177,8 @@ final class ConsulAgentRunner {
         if (running != null) {
             running.stop(restarts);
         }
-        if (eventLoop != null) {
-            eventLoop
-                    .shutdownGracefully(100, 1_000, TimeUnit.MILLISECONDS)
-                    .awaitUninterruptibly(); // lets the last responses out
+        if (listener != null) {
+            listener.close();
         }
     }
 }

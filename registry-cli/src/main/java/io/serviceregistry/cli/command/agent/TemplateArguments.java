@@ -1,9 +1,10 @@
 package io.serviceregistry.cli.command.agent;
 
+import io.serviceregistry.cli.command.common.FileArgument;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.template.FileTemplate;
-import io.serviceregistry.cli.text.UserTextFileReader;
+import io.serviceregistry.internal.file.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -30,8 +31,8 @@ final class TemplateArguments {
                 throw usageError(pair, "TEMPLATE:FILE, such as payments.mustache:payments.conf");
             }
             try {
-                Path source = Path.of(names[0]);
-                FileTemplate template = new FileTemplate(names[0], UserTextFileReader.read(source), namespace);
+                Path source = FileArgument.path(names[0]);
+                FileTemplate template = new FileTemplate(names[0], TextFileReader.read(source), namespace);
                 sources.add(source.toRealPath());
                 if (templates.put(target(names[1]), template) != null
                         || !Collections.disjoint(sources, templates.keySet())) {
@@ -50,7 +51,7 @@ final class TemplateArguments {
 
     /** Resolves the path of an output file. Rejects a device such as /dev/stdout, which would be replaced by a regular file. */
     private static Path target(String name) throws IOException {
-        Path file = Path.of(name).toAbsolutePath();
+        Path file = FileArgument.path(name).toAbsolutePath();
         if (Files.isRegularFile(file)) {
             return file.toRealPath();
         }

@@ -21,6 +21,7 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.client.WatchState;
+import io.serviceregistry.internal.ServiceName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -44,7 +45,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Render files from Mustache templates and keep them up to date.",
             "A typical use is the upstream list of a proxy. Runs until interrupted, and leaves the"
-                    + " files unchanged while the registry is unreachable. SIGHUP stops it only if it runs in a"
+                    + " files unchanged while the registry is unreachable. Restores a file that is deleted or edited. SIGHUP stops it only if it runs in a"
                     + " terminal.",
             "",
             "  {{#service payments}}",
@@ -174,7 +175,8 @@ public final class TemplateCliCommand extends CliCommand {
         if (view.isConnected() && view.current().all().isEmpty()) {
             notice("no instance of " + query.view().namespace() + '/'
                     + (query.view().service().isEmpty() ? "*" : query.view().service())
-                    + " is registered or selected: its list is empty");
+                    + " is registered or selected: its list is empty"
+                    + ServiceName.elsewhere(query.view().service(), view.otherNamespaces()));
         }
     }
 

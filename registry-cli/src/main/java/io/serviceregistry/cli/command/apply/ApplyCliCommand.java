@@ -6,20 +6,22 @@ import io.serviceregistry.cli.apply.CheckRestartGuard;
 import io.serviceregistry.cli.apply.KeyResource;
 import io.serviceregistry.cli.apply.LiveResourceReader;
 import io.serviceregistry.cli.apply.LockoutGuard;
+import io.serviceregistry.cli.apply.ManagedResource;
 import io.serviceregistry.cli.apply.PlannedChange;
 import io.serviceregistry.cli.apply.PlannedChange.Action;
 import io.serviceregistry.cli.apply.PruneGuard;
 import io.serviceregistry.cli.apply.file.ApplyFileReader;
 import io.serviceregistry.cli.apply.file.ApplyFiles;
 import io.serviceregistry.cli.command.common.CliCommand;
+import io.serviceregistry.cli.command.common.FileArgument;
 import io.serviceregistry.cli.command.common.InputFile;
 import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.TerminalEscaper;
-import io.serviceregistry.cli.text.UserTextFileReader;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.kv.KeyStoreDescription;
+import io.serviceregistry.internal.file.TextFileReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,6 +48,7 @@ public final class ApplyCliCommand extends CliCommand {
             names = {"-f", "--file"},
             required = true,
             paramLabel = "DIR|FILE",
+            converter = FileArgument.OrStream.class,
             description = "A YAML or JSON file, a directory tree of them, or - for standard input.")
     private Path path = Path.of("");
 
@@ -105,12 +108,26 @@ public final class ApplyCliCommand extends CliCommand {
         if (failOnDrift && !runner.isDryRun()) {
             throw new IllegalArgumentException("--fail-on-drift needs --dry-run");
         }
-        if (path.toString().isEmpty()) { // most likely an unset shell variable
-            throw new IllegalArgumentException("--file: empty (expected: a directory or a file)");
+    }
+
+    /**
+     * Rejects a resource of the namespace "default" if the environment names another. Moving it there instead would make the result of the
+     * same files depend on the shell, and {@code --prune} would delete it from "default".
+     */
+    private void requireIntendedNamespace(ApplyFiles files) {
+        String selected = session.namespaceVariable().orElse(InstanceKey.DEFAULT_NAMESPACE);
+        for (ManagedResource resource : files.resources()) {
+            String namespace = resource.id().namespace();
+            if (namespace.equals(InstanceKey.DEFAULT_NAMESPACE) && !namespace.equals(selected)) {
+                throw new IllegalArgumentException(files.locations().get(resource.id())
+                        + ": the entry is in the namespace default, but REGISTRY_NAMESPACE is " + selected
+                        + "; name the namespace in the entry, or unset the variable");
+            }
         }
     }
 
     private void apply(ApplyFiles files) {
+        requireIntendedNamespace(files);
         LiveResourceReader live = new LiveResourceReader(session.client());
         List<PlannedChange> plan = plan(files, live);
         if (runner.isDryRun()) { // otherwise the cluster rejects the largest value, which is written first
@@ -141,7 +158,7 @@ public final class ApplyCliCommand extends CliCommand {
         List<PlannedChange> permitted = allowLockout ? plan : LockoutGuard.protect(live, plan);
         List<PlannedChange> guarded = permitted.stream()
                 .map(change -> pruneTokens ? change : PruneGuard.keepTokenSecret(change))
-                .map(change -> CheckRestartGuard.explain(change, live::restartsRetimedChecks))
+                .map(CheckRestartGuard::explain)
                 .toList();
         checkEmptyDirectories(files, guarded);
         return guarded;
@@ -152,7 +169,7 @@ public final class ApplyCliCommand extends CliCommand {
         boolean everywhere = namespaces.remove("*");
         if (everywhere && live.findKeyStore().isEmpty()) {
             throw new IllegalArgumentException(
-                    "--prune-namespace '*' needs kv-read, and nodes newer than 1.0.0 with kv.enabled; name each namespace instead");
+                    "--prune-namespace '*' needs kv-read, and nodes with kv.enabled; name each namespace instead");
         }
         namespaces.add(InstanceKey.DEFAULT_NAMESPACE);
         namespaces.addAll(live.catalogNamespaces());
@@ -166,9 +183,9 @@ public final class ApplyCliCommand extends CliCommand {
 
     private ApplyFiles readFiles() {
         ApplySet set = setName == null ? null : new ApplySet(setName);
-        boolean piped = path.toString().equals("-");
+        boolean piped = FileArgument.isStream(path);
         ApplyFiles files = piped
-                ? ApplyFileReader.readStream(InputFile.read("-", UserTextFileReader::read), set, prune)
+                ? ApplyFileReader.readStream(InputFile.read(path.toString(), TextFileReader::read), set, prune)
                 : ApplyFileReader.read(path, set);
         if (prune) {
             requireWholeSet(files, piped);

@@ -35,7 +35,7 @@ public final class ChangePlanRunner {
     }
 
     /**
-     * Writes a plan, unless this is a dry run or the plan has a conflict. Prints each completed change, even if a later one fails.
+     * Writes a plan, unless this is a dry run or the plan has a conflict. Prints the result of each write, even if one fails.
      *
      * @param locations the file and line of the resources that have one
      */

@@ -100,6 +100,7 @@ final class ChangePrinter {
             case UNCHANGED -> "unchanged";
             case SKIP -> "skipped";
             case CONFLICT -> "in conflict";
+            case FAIL -> "failed";
         };
     }
 

@@ -20,8 +20,9 @@ import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.json.WriteResultJson;
-import io.serviceregistry.client.Verb;
 import io.serviceregistry.internal.AccessSyntax;
+import io.serviceregistry.internal.EscapedServiceNames;
+import io.serviceregistry.proto.v1.Verb;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,8 +74,9 @@ public final class ExportCliCommand extends CliCommand {
     @Option(
             names = "--from-consul",
             paramLabel = "URL",
-            description = "Read the services of --service from Consul, such as http://127.0.0.1:8500. The token is"
-                    + " CONSUL_HTTP_TOKEN.")
+            description =
+                    "Read the services of --service from Consul, such as http://127.0.0.1:8500. Uses the variables of"
+                            + " Consul's commands, such as CONSUL_HTTP_TOKEN and CONSUL_CACERT.")
     private @Nullable String consulUrl;
 
     @Option(
@@ -153,15 +155,14 @@ public final class ExportCliCommand extends CliCommand {
                         && principals.isEmpty()
                         && selectors.stream().allMatch(selector -> selector.kind() == ResourceKind.INSTANCE),
                 "--from-consul needs --service, and exports no keys or grants");
-        ConsulCatalogReader consul = new ConsulCatalogReader(
-                url, session.variable("CONSUL_HTTP_TOKEN").orElse(""));
+        ConsulCatalogReader consul = new ConsulCatalogReader(url, session::variable);
         ConsulEntryConverter converter =
                 new ConsulEntryConverter(selection.namespace(), ConsulCheckFiles.read(consulDataDirectories));
         List<Candidate> found = new ArrayList<>();
         for (String service : consul.serviceNames()) {
             if (selectors.stream()
-                    .anyMatch(
-                            selector -> AccessSyntax.matches(selector.pattern().split("/", 2)[0], service))) {
+                    .anyMatch(selector -> AccessSyntax.matches(
+                            selector.pattern().split("/", 2)[0], EscapedServiceNames.escape(service)))) {
                 converter.convert(consul.entries(service)).stream()
                         .map(each ->
                                 new Candidate(new InstanceResource(each.spec(), 0), each.obstacle(), each.losses()))
@@ -197,7 +198,9 @@ public final class ExportCliCommand extends CliCommand {
             List<ManagedResource> listed = switch (selector.kind()) {
                 case KEY -> live.keys(namespace, selector.pattern());
                 case GRANT -> live.grants();
-                default -> live.readableInstances(namespace);
+                default ->
+                    live.readableInstances(
+                            selector.namespace(), selector.pattern().split("/", 2)[0]);
             };
             listed.stream()
                     .filter(resource -> selector.matches(resource.id()))
@@ -210,7 +213,7 @@ public final class ExportCliCommand extends CliCommand {
 
     private List<ManagedResource> readAll(LiveResourceReader live, String namespace) {
         OwnPermissions permissions = live.permissions();
-        List<Verb> verbs = List.of(Verb.DISCOVER, Verb.KV_READ);
+        List<Verb> verbs = List.of(Verb.VERB_DISCOVER, Verb.VERB_KV_READ);
         if (!permissions.isAdmin() && verbs.stream().noneMatch(verb -> permissions.allowsAny(verb, namespace))) {
             throw new CliException(
                     CliExitCode.REFUSED,

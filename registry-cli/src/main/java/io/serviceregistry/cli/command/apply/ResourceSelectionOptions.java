@@ -3,6 +3,7 @@ package io.serviceregistry.cli.command.apply;
 import io.serviceregistry.cli.apply.ResourceId;
 import io.serviceregistry.cli.apply.ResourceKind;
 import io.serviceregistry.cli.apply.ResourceSelector;
+import io.serviceregistry.cli.command.common.ServiceArguments;
 import io.serviceregistry.cli.command.option.NamespaceOption;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
@@ -28,12 +29,13 @@ public final class ResourceSelectionOptions {
 
     @Option(
             names = "--service",
-            paramLabel = "SERVICE[/ID]",
-            description = "Select instances without a TTL. The name may end in the wildcard *. Repeatable.")
+            paramLabel = ServiceArguments.SERVICE_OR_INSTANCE,
+            description =
+                    "Select the instances without a TTL of SERVICE, NAMESPACE/SERVICE or NAMESPACE/SERVICE/ID. The name may end in the wildcard *. Repeatable.")
     private List<String> services = new ArrayList<>();
 
     public String namespace() {
-        return namespace.value().isEmpty() ? InstanceKey.DEFAULT_NAMESPACE : namespace.value();
+        return namespace.value();
     }
 
     /** Returns a mutable list with one selector for each option. */
@@ -61,8 +63,14 @@ public final class ResourceSelectionOptions {
         if (selector.kind() == ResourceKind.GRANT && !name.contains(":") && !name.equals("anonymous")) {
             return " (for a token, write token:" + name + ')';
         }
-        return selector.kind() == ResourceKind.INSTANCE && !name.matches("[a-z0-9._*-]*")
-                ? " (Eureka names are stored in lower case, and a Consul name such as a:b as a_x003A_b)"
+        if (selector.kind() != ResourceKind.INSTANCE) {
+            return "";
+        }
+        if (!name.matches("[a-z0-9._*-]*")) {
+            return " (Eureka names are stored in lower case, and a Consul name such as a:b as a_x003A_b)";
+        }
+        return name.equals(selector.pattern()) && !selector.namespace().equals(InstanceKey.DEFAULT_NAMESPACE)
+                ? " (for one instance, write NAMESPACE/SERVICE/ID)"
                 : "";
     }
 }

@@ -2,10 +2,12 @@ package io.serviceregistry.cli.command.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.apply.backup.BackupResourceReader;
-import io.serviceregistry.cli.command.common.AtomicOutputFile;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.command.common.CommandGroup;
+import io.serviceregistry.cli.command.common.FileArgument;
+import io.serviceregistry.cli.command.common.InputFile;
+import io.serviceregistry.cli.command.common.OutputFile;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
 import io.serviceregistry.cli.command.option.RestoreArguments;
 import io.serviceregistry.cli.local.NodeCommandLine;
@@ -15,9 +17,10 @@ import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.ProgressLine;
 import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.json.WriteResultJson;
-import io.serviceregistry.client.BackupDamagedException;
-import io.serviceregistry.client.BackupSummary;
-import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.client.internal.backup.BackupDamagedException;
+import io.serviceregistry.client.internal.backup.BackupFileVerifier;
+import io.serviceregistry.client.internal.backup.BackupSummary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -44,7 +47,11 @@ public final class BackupCliCommand extends CommandGroup {
             })
     public static final class Save extends CliCommand {
 
-        @Parameters(index = "0", paramLabel = "FILE", description = "Path of the backup file to write.")
+        @Parameters(
+                index = "0",
+                paramLabel = "FILE",
+                converter = FileArgument.OrStream.class,
+                description = "Path of the backup file to write, or - for standard output.")
         private Path file = Path.of("");
 
         @Option(names = "--force", description = "Overwrite the file if it exists.")
@@ -55,13 +62,13 @@ public final class BackupCliCommand extends CommandGroup {
 
         @Override
         protected void execute() throws IOException {
-            AtomicOutputFile target = AtomicOutputFile.at(file, force);
+            OutputFile target = OutputFile.binary(session, file, force);
             BackupSummary summary;
-            RegistryClient client = session.client();
+            AdminCalls admin = session.admin();
             try (BackupProgressPrinter progress = new BackupProgressPrinter(session)) {
-                summary = target.write(temporary -> client.backup(temporary, read.options(), progress));
+                summary = target.write(temporary -> admin.backup(temporary, read.options(), progress));
             }
-            session.print(
+            target.report(
                     json(file, summary),
                     "Saved " + summary.instances() + " instances at revision " + summary.revision()
                             + " of cluster " + summary.clusterId() + " to " + file + " (" + summary.bytes()
@@ -77,12 +84,16 @@ public final class BackupCliCommand extends CommandGroup {
             })
     public static final class Verify extends CliCommand {
 
-        @Parameters(index = "0", paramLabel = "FILE", description = "Path of the backup file.")
+        @Parameters(
+                index = "0",
+                paramLabel = "FILE",
+                converter = FileArgument.OrStream.class,
+                description = "Path of the backup file, or - for standard input.")
         private Path file = Path.of("");
 
         @Override
         protected void execute() throws IOException {
-            BackupSummary summary = verified(session, file);
+            BackupSummary summary = verified(session, InputFile.seekable(session, file));
             session.print(json(file, summary), file + " is valid: SHA-256 " + summary.sha256() + '.');
         }
     }
@@ -92,7 +103,11 @@ public final class BackupCliCommand extends CommandGroup {
             description = {"Verify a backup file and show its metadata and contents.", "Works offline."})
     public static final class Inspect extends CliCommand {
 
-        @Parameters(index = "0", paramLabel = "FILE", description = "Path of the backup file.")
+        @Parameters(
+                index = "0",
+                paramLabel = "FILE",
+                converter = FileArgument.OrStream.class,
+                description = "Path of the backup file, or - for standard input.")
         private Path file = Path.of("");
 
         @Option(names = "--list", description = "Also list the name of every key, override, instance and grant.")
@@ -100,7 +115,8 @@ public final class BackupCliCommand extends CommandGroup {
 
         @Override
         protected void execute() throws IOException {
-            BackupSummary summary = verified(session, file);
+            Path content = InputFile.seekable(session, file);
+            BackupSummary summary = verified(session, content);
             ObjectNode json = json(file, summary);
             TextTable metadata = table(summary);
             if (!list && !BackupResourceReader.supports(summary)) {
@@ -108,7 +124,7 @@ public final class BackupCliCommand extends CommandGroup {
                 return;
             }
             BackupInventory inventory = new BackupInventory(list);
-            BackupResourceReader.read(file, summary, session.clock().now(), inventory::add);
+            BackupResourceReader.read(content, summary, session.clock().now(), inventory::add);
             inventory.print(session, json, metadata);
         }
 
@@ -162,7 +178,11 @@ public final class BackupCliCommand extends CommandGroup {
     private abstract static class DataDirectoryCommand extends CliCommand {
         private final BiFunction<Path, List<String>, List<String>> arguments;
 
-        @Parameters(index = "0", paramLabel = "BACKUP", description = "Path of the backup file.")
+        @Parameters(
+                index = "0",
+                paramLabel = "BACKUP",
+                converter = FileArgument.OrStream.class,
+                description = "Path of the backup file, or - for standard input.")
         private Path backup = Path.of("");
 
         @Option(
@@ -181,14 +201,15 @@ public final class BackupCliCommand extends CommandGroup {
 
         @Override
         protected void execute() throws IOException {
-            verified(session, backup);
+            Path content = InputFile.seekable(session, backup);
+            verified(session, content);
             OfflineNodeCommand.Result result;
             try (ProgressLine progress = session.progress()) {
                 result = OfflineNodeCommand.run(
                         NodeCommandLine.ofThisProcess(),
                         session.nodeDistribution(),
                         config,
-                        arguments.apply(backup, restoreArguments.forNode()),
+                        arguments.apply(content, restoreArguments.forNode()),
                         progress::step);
             }
             requireSuccess(result);
@@ -249,9 +270,12 @@ public final class BackupCliCommand extends CommandGroup {
     }
 
     public static BackupSummary verified(CliInvocationContext session, Path file) throws IOException {
+        if (FileArgument.isStream(file)) {
+            throw new IllegalArgumentException(file + " is a pipe or a device (expected: a backup in a regular file)");
+        }
         try (ProgressLine progress = session.progress()) {
             long all = Files.size(file);
-            return RegistryClient.verifyBackup(file, bytesRead -> progress.bytes("verifying", bytesRead, all));
+            return BackupFileVerifier.verify(file, bytesRead -> progress.bytes("verifying", bytesRead, all));
         } catch (NoSuchFileException e) {
             throw new CliException(CliExitCode.NOT_FOUND, "NO_FILE", file + " does not exist");
         } catch (BackupDamagedException e) {

@@ -2,7 +2,7 @@ package io.serviceregistry.cli.command.backup;
 
 import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.output.ProgressLine;
-import io.serviceregistry.client.BackupProgress;
+import io.serviceregistry.client.internal.backup.BackupProgress;
 
 /** Prints the progress of a backup download, and a notice if the download restarts from another node. */
 final class BackupProgressPrinter implements BackupProgress, AutoCloseable {

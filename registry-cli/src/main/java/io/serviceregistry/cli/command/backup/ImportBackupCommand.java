@@ -11,8 +11,11 @@ import io.serviceregistry.cli.apply.backup.ImportPlanner;
 import io.serviceregistry.cli.command.apply.ChangePlanRunner;
 import io.serviceregistry.cli.command.apply.ResourceSelectionOptions;
 import io.serviceregistry.cli.command.common.CliCommand;
+import io.serviceregistry.cli.command.common.FileArgument;
+import io.serviceregistry.cli.command.common.InputFile;
+import io.serviceregistry.cli.command.common.ServiceArguments;
 import io.serviceregistry.cli.output.TerminalEscaper;
-import io.serviceregistry.client.BackupSummary;
+import io.serviceregistry.client.internal.backup.BackupSummary;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,7 +35,11 @@ import picocli.CommandLine.Parameters;
         })
 public final class ImportBackupCommand extends CliCommand {
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "Path of the backup file.")
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE",
+            converter = FileArgument.OrStream.class,
+            description = "Path of the backup file, or - for standard input.")
     private Path file = Path.of("");
 
     @Mixin
@@ -40,9 +47,9 @@ public final class ImportBackupCommand extends CliCommand {
 
     @Option(
             names = "--overrides",
-            paramLabel = "NAME",
+            paramLabel = ServiceArguments.SERVICE_OR_INSTANCE,
             description =
-                    "Select the status and weight overrides of SERVICE, SERVICE/ID or zone:ZONE. The name may end in the wildcard *. Repeatable.")
+                    "Select the status and weight overrides of a service or an instance, named as for --service, or of zone:ZONE. The name may end in the wildcard *. Repeatable.")
     private List<String> overrides = new ArrayList<>();
 
     @Option(
@@ -88,9 +95,10 @@ public final class ImportBackupCommand extends CliCommand {
         if (selectors.isEmpty()) {
             throw new IllegalArgumentException("select what to import with --keys, --service, --overrides or --grants");
         }
-        BackupSummary summary = BackupCliCommand.verified(session, file);
+        Path content = InputFile.seekable(session, file);
+        BackupSummary summary = BackupCliCommand.verified(session, content);
         BackupSelection selected = new BackupSelection(selectors);
-        BackupResourceReader.read(file, summary, session.clock().now(), selected::offer);
+        BackupResourceReader.read(content, summary, session.clock().now(), selected::offer);
         ResourceSelectionOptions.requireMatches(
                 selectors,
                 selected.entries().stream().map(entry -> entry.resource().id()).toList(),

@@ -4,6 +4,8 @@ import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.json.WriteResultJson;
+import io.serviceregistry.proto.v1.LockServiceGrpc;
+import io.serviceregistry.proto.v1.ResumeLocksRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -34,12 +36,21 @@ public final class ResumeLocksCommand extends CliCommand {
         if (!skipWait && !skipRemotes && reclaim.isEmpty()) {
             throw new CliException(CliExitCode.USAGE, "USAGE", "give --skip-wait, --skip-remotes or --reclaim");
         }
-        var unused = session.client().resumeLocks(skipWait, skipRemotes, reclaim);
+        var request = ResumeLocksRequest.newBuilder()
+                .setSkipWait(skipWait)
+                .setSkipRemotes(skipRemotes)
+                .setReclaimNamespace(reclaim)
+                .build();
+        boolean changed = !session.admin()
+                .call(LockServiceGrpc.getResumeLocksMethod(), request)
+                .getUnchanged();
         session.print(
                 WriteResultJson.empty()
                         .put("skip_wait", skipWait)
                         .put("skip_remotes", skipRemotes)
-                        .put("reclaim", reclaim),
-                "Confirmed. 'registryctl status' shows whether locks are still suspended for another reason.");
+                        .put("reclaim", reclaim)
+                        .put("unchanged", !changed),
+                (changed ? "Confirmed." : "Nothing changed: the cluster was not waiting for this.")
+                        + " 'registryctl status' shows whether locks are suspended for another reason.");
     }
 }

@@ -8,6 +8,7 @@ import io.serviceregistry.cli.command.option.InstanceFilterOption;
 import io.serviceregistry.cli.command.option.NamespaceOption;
 import io.serviceregistry.cli.command.option.PreferredZoneOptions;
 import io.serviceregistry.cli.command.option.SelectorOption;
+import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.output.json.ServiceJson;
 import io.serviceregistry.cli.output.text.InstanceFormatter;
 import io.serviceregistry.cli.output.text.ServiceFormatter;
@@ -18,13 +19,18 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.TrafficExplanation;
+import io.serviceregistry.client.WatchQuery;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** The {@code discover} command, which lists the instances of a service. */
 @Command(
@@ -35,8 +41,18 @@ import picocli.CommandLine.Parameters;
         })
 public final class DiscoverCliCommand extends CliCommand {
 
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
-    private String service = "";
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "SERVICE",
+            description = "Service name. Optional with --unchecked.")
+    private @Nullable String service;
+
+    @Option(
+            names = "--unchecked",
+            description =
+                    "List the instances that have neither a TTL nor a check, with their age. -n '*' covers all namespaces.")
+    private boolean unchecked;
 
     @ArgGroup
     private @Nullable InstanceFilterOption filter;
@@ -68,9 +84,35 @@ public final class DiscoverCliCommand extends CliCommand {
     @Mixin
     private ClusterChoiceOptions cluster = new ClusterChoiceOptions();
 
+    @Mixin
+    private ServiceWait wait = new ServiceWait();
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec command;
+
     @Override
-    protected void execute() {
-        ClusterChoice choice = cluster.value();
+    protected void execute() throws InterruptedException {
+        boolean waits = wait.isRequested(cluster.minHealthy());
+        ClusterChoice choice = cluster.value(waits);
+        if (unchecked) {
+            if (waits || !choice.equals(ClusterChoice.DEFAULT) || zone != null || limit != 0 || !pageToken.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "--unchecked excludes --wait, --cluster, --failover, --zone, --limit and --page-token");
+            }
+            UncheckedInstances.print(
+                    session,
+                    new WatchQuery(
+                            namespace.value(),
+                            service == null ? List.of() : List.of(service),
+                            filter == null ? InstanceFilter.ALL : filter.value(),
+                            selector.value(),
+                            consistency.options(choice)));
+            return;
+        }
+        if (service == null) {
+            throw new ParameterException(command.commandLine(), "Missing required parameter: 'SERVICE'");
+        }
         ServiceQuery allZones = ServiceQuery.of(service)
                 .inNamespace(namespace.value())
                 .withFilter(filter == null ? InstanceFilter.HEALTHY : filter.value())
@@ -80,7 +122,13 @@ public final class DiscoverCliCommand extends CliCommand {
         boolean federated = !choice.equals(ClusterChoice.DEFAULT);
         ClusterResult<ServiceInstances> found;
         ExplanationOutput explanation;
-        try (RegistryClient client = session.connectAsConsumer()) {
+        Optional<CliException> timedOut;
+        try (RegistryClient client = waits ? session.connectLongLived() : session.connectAsConsumer()) {
+            timedOut = wait.await(
+                    session,
+                    client.discovery(choice),
+                    query,
+                    cluster.minHealthy().orElse(1));
             found = client.discovery(choice).discover(query.withLimit(limit).withPageToken(pageToken));
             explanation = explain(client, query, found.value(), federated);
         }
@@ -89,6 +137,9 @@ public final class DiscoverCliCommand extends CliCommand {
             print(found, federated);
             explanation.printForService();
         });
+        if (timedOut.isPresent()) {
+            throw timedOut.get();
+        }
     }
 
     /** Sends a second request, unless the list already shows that all instances get equal calls. */

@@ -24,7 +24,7 @@ public final class DrainCliCommand extends CliCommand {
 
     @Override
     protected void execute() {
-        runner.run(session, scope.selection(), EffectiveStatus.DRAINING);
+        runner.run(session, scope, EffectiveStatus.DRAINING);
     }
 
     @Command(
@@ -40,7 +40,7 @@ public final class DrainCliCommand extends CliCommand {
 
         @Override
         protected void execute() {
-            StatusOverrideCliCommand.clear(session, scope.selection());
+            StatusOverrideCliCommand.clear(session, scope);
         }
     }
 }

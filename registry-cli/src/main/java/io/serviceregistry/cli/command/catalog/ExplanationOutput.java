@@ -5,7 +5,6 @@ import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.json.ExplanationJson;
 import io.serviceregistry.cli.output.text.ExplanationFormatter;
-import io.serviceregistry.client.FeatureLevelTooLowException;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.TrafficExplanation;
 import java.util.function.Supplier;
@@ -27,9 +26,7 @@ record ExplanationOutput(
         try {
             return new ExplanationOutput(session, request.get(), "");
         } catch (RegistryException e) {
-            String notice = e instanceof FeatureLevelTooLowException
-                    ? "The nodes are too old to explain why an instance gets no calls. See 'registryctl override list' and 'registryctl weight list'."
-                    : "Cannot show why an instance gets no calls: " + e.getMessage();
+            String notice = "Cannot show why an instance gets no calls: " + e.getMessage();
             return new ExplanationOutput(session, null, causeExpected ? notice : "");
         }
     }

@@ -5,10 +5,12 @@ import io.serviceregistry.cli.command.common.PagedListing;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
 import io.serviceregistry.cli.output.json.IncidentJson;
 import io.serviceregistry.cli.output.text.IncidentFormatter;
-import io.serviceregistry.client.HistoryQuery;
-import io.serviceregistry.client.HistorySearch;
-import io.serviceregistry.client.HistorySearchPage;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.internal.DurationSyntax;
+import io.serviceregistry.proto.v1.HistoryEntry;
+import io.serviceregistry.proto.v1.IncidentServiceGrpc;
+import io.serviceregistry.proto.v1.SearchHistoryRequest;
+import io.serviceregistry.proto.v1.SearchHistoryResponse;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -77,16 +79,24 @@ public final class HistoryCliCommand extends CliCommand {
         }
         String namespace = scope.namespaceFor(service);
         String name = IncidentScopeOptions.nameOf(service);
-        List<HistorySearchPage.Match> entries = new ArrayList<>();
-        String token = "";
+        List<HistoryEntry> entries = new ArrayList<>();
+        var request = SearchHistoryRequest.newBuilder()
+                .setNamespace(namespace)
+                .setService(name)
+                .setInstanceId(instance)
+                .setRead(AdminCalls.readOptions(consistency.options()))
+                .setZone(scope.zone())
+                .setMinAtUnixMillis(bound(from))
+                .setMaxAtUnixMillis(bound(to));
         do {
-            int pageSize = Math.min(limit - entries.size(), PagedListing.PAGE_SIZE);
-            HistoryQuery query = new HistoryQuery(namespace, name, instance, pageSize, token, consistency.options());
-            HistorySearchPage page = session.client().searchHistory(new HistorySearch(query, scope.zone(), from, to));
-            entries.addAll(page.matches());
-            token = page.nextPageToken();
-        } while (!token.isEmpty() && entries.size() < limit);
-        boolean more = !token.isEmpty();
+            request.setPageSize(Math.min(limit - entries.size(), PagedListing.PAGE_SIZE));
+            SearchHistoryResponse page = session.admin()
+                    .inHomeOf(namespace)
+                    .call(IncidentServiceGrpc.getSearchHistoryMethod(), request.build());
+            entries.addAll(page.getEntriesList());
+            request.setPageToken(page.getNextPageToken());
+        } while (!request.getPageToken().isEmpty() && entries.size() < limit);
+        boolean more = !request.getPageToken().isEmpty();
         session.print(IncidentJson.history(namespace, name, entries, more), () -> print(entries, more));
     }
 
@@ -107,7 +117,12 @@ public final class HistoryCliCommand extends CliCommand {
         }
     }
 
-    private void print(List<HistorySearchPage.Match> entries, boolean more) {
+    /** The fields of the request are unsigned, and 0 means no limit. */
+    private static long bound(@Nullable Instant time) {
+        return time == null ? 0 : Math.max(1, time.toEpochMilli());
+    }
+
+    private void print(List<HistoryEntry> entries, boolean more) {
         if (entries.isEmpty()) {
             session.terminal().print("No changes recorded.");
         } else {

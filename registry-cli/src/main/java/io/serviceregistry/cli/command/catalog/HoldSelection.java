@@ -8,11 +8,10 @@ import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.json.IncidentJson;
 import io.serviceregistry.cli.output.text.IncidentFormatter;
 import io.serviceregistry.client.ErrorReason;
-import io.serviceregistry.client.HoldPage.Hold;
 import io.serviceregistry.client.ReadOptions;
-import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
-import io.serviceregistry.client.ServiceNotHeldException;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.proto.v1.Hold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,21 +47,21 @@ final class HoldSelection {
     }
 
     /** Returns the selected services. Fails if a named service is not in self-preservation, so that a typo changes nothing. */
-    List<Hold> read(RegistryClient client) {
+    List<Hold> read(AdminCalls admin) {
         validate();
         return services.isEmpty()
-                ? readMatching(client)
+                ? readMatching(admin)
                 : services.stream()
                         .distinct()
-                        .map(service -> readOne(client, service))
+                        .map(service -> readOne(admin, service))
                         .toList();
     }
 
     /** Like {@link #read}, but skips the services that also retain instances outside the selected zone, which may still be running. */
-    List<Hold> readWithinZone(RegistryClient client) {
+    List<Hold> readWithinZone(AdminCalls admin) {
         List<Hold> within = new ArrayList<>();
-        for (Hold hold : read(client)) {
-            if (scope.zone().isEmpty() || hold.zones().size() == 1) {
+        for (Hold hold : read(admin)) {
+            if (scope.zone().isEmpty() || hold.getZonesCount() == 1) {
                 within.add(hold);
             } else {
                 skipped.put(name(hold), "it also retains instances outside " + scope.zone() + "; release it by name");
@@ -84,15 +83,16 @@ final class HoldSelection {
         for (Hold hold : holds) {
             try {
                 changed.add(dryRun ? hold : write.apply(hold));
-            } catch (ServiceNotHeldException e) {
-                skipped.put(name(hold), "its self-preservation has already ended");
             } catch (RegistryException e) {
-                if (e.reason() != ErrorReason.PERMISSION_DENIED) {
+                if (e.reason() == ErrorReason.SERVICE_NOT_HELD) {
+                    skipped.put(name(hold), "its self-preservation has already ended");
+                } else if (e.reason() == ErrorReason.PERMISSION_DENIED) {
+                    skipped.put(name(hold), String.valueOf(e.getMessage()));
+                    exitCode = CliExitCode.REFUSED.number();
+                } else {
                     session.noticeUnlessJson("Stopped at " + name(hold) + ", after changing " + count());
                     throw e;
                 }
-                skipped.put(name(hold), String.valueOf(e.getMessage()));
-                exitCode = CliExitCode.REFUSED.number();
             }
         }
         print(session, summary.replace("%s", count()), dryRun);
@@ -123,8 +123,8 @@ final class HoldSelection {
     }
 
     /** Fails if a zone selects nothing, because a misspelled zone would otherwise let self-preservation run out unnoticed. */
-    private List<Hold> readMatching(RegistryClient client) {
-        List<Hold> holds = scope.holds(client, ReadOptions.linearizable()).items();
+    private List<Hold> readMatching(AdminCalls admin) {
+        List<Hold> holds = scope.holds(admin, "", ReadOptions.linearizable()).items();
         if (holds.isEmpty() && !scope.zone().isEmpty()) {
             throw new CliException(
                     CliExitCode.FAILED,
@@ -134,8 +134,8 @@ final class HoldSelection {
         return holds;
     }
 
-    private Hold readOne(RegistryClient client, String service) {
-        return client.listHolds(scope.query(service, 1, "", ReadOptions.linearizable())).holds().stream()
+    private Hold readOne(AdminCalls admin, String service) {
+        return scope.holds(admin, service, ReadOptions.linearizable()).items().stream()
                 .findFirst()
                 .orElseThrow(() -> new CliException(
                         CliExitCode.FAILED,
@@ -149,6 +149,6 @@ final class HoldSelection {
     }
 
     private static String name(Hold hold) {
-        return hold.namespace() + '/' + hold.service();
+        return hold.getNamespace() + '/' + hold.getService();
     }
 }

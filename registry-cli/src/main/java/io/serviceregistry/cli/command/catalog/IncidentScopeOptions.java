@@ -1,45 +1,56 @@
 package io.serviceregistry.cli.command.catalog;
 
 import io.serviceregistry.cli.command.common.PagedListing;
-import io.serviceregistry.client.HoldPage;
-import io.serviceregistry.client.IncidentQuery;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.ReadOptions;
-import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.internal.ServiceName;
+import io.serviceregistry.proto.v1.Hold;
+import io.serviceregistry.proto.v1.IncidentServiceGrpc;
+import io.serviceregistry.proto.v1.ListHoldsRequest;
+import io.serviceregistry.proto.v1.ListHoldsResponse;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The {@code --namespace} and {@code --zone} options of the commands that cover all namespaces by default, as an outage does. */
 final class IncidentScopeOptions {
+    @Spec
+    private @Nullable CommandSpec options;
+
     @Option(
             names = {"-n", "--namespace", "--ns"},
             paramLabel = "NAMESPACE",
-            description = "Namespace to use. Default: 'default' with SERVICE, otherwise all namespaces.")
+            description =
+                    "Namespace to use. Default: REGISTRY_NAMESPACE, then 'default' with SERVICE, and otherwise all namespaces.")
     private @Nullable String namespace;
 
     @Option(names = "--zone", paramLabel = "ZONE", description = "Select by the zone of the instances.")
     private @Nullable String zone;
 
-    /** Returns the namespace, or an empty string for all. An empty argument, as from an unset variable, does not select all. */
+    /** Returns the namespace, or an empty string for all. */
     String namespaceFor(String service) {
-        int slash = service.indexOf('/');
-        if (slash >= 0) {
-            String prefix = service.substring(0, slash);
-            if (prefix.isEmpty() || nameOf(service).isEmpty() || (namespace != null && !namespace.equals(prefix))) {
-                throw new IllegalArgumentException(
-                        "SERVICE: " + service + " (expected: NAME, or NAMESPACE/NAME without another --namespace)");
-            }
-            return prefix;
+        ServiceName name = ServiceName.parse(service);
+        String selected = Objects.requireNonNullElse(namespace, service.isEmpty() ? "" : InstanceKey.DEFAULT_NAMESPACE);
+        if (service.isEmpty()) {
+            return ServiceName.emptyIfAll(selected);
         }
-        if (namespace == null) {
-            return service.isEmpty() ? "" : InstanceKey.DEFAULT_NAMESPACE;
-        }
-        return namespace.isEmpty() ? InstanceKey.DEFAULT_NAMESPACE : namespace;
+        return isNamespaceGiven() ? name.requireIn(selected) : name.namespaceOr(selected);
+    }
+
+    /** Returns false if the namespace is absent, or comes from the environment. */
+    private boolean isNamespaceGiven() {
+        return !Objects.requireNonNull(options)
+                .findOption("--namespace")
+                .originalStringValues()
+                .isEmpty();
     }
 
     /** Returns the name of a service, which may be given as {@code namespace/name}, as these commands print it. */
     static String nameOf(String service) {
-        return service.substring(service.indexOf('/') + 1);
+        return ServiceName.parse(service).service();
     }
 
     /** Returns the zone, or an empty string for all. */
@@ -50,21 +61,21 @@ final class IncidentScopeOptions {
         return zone == null ? "" : zone;
     }
 
-    IncidentQuery query(String service, int limit, String pageToken, ReadOptions read) {
-        return new IncidentQuery(
-                namespaceFor(service),
-                nameOf(service),
-                zone(),
-                Math.min(limit, PagedListing.PAGE_SIZE),
-                pageToken,
-                read);
-    }
-
-    PagedListing<HoldPage.Hold> holds(RegistryClient client, ReadOptions read) {
+    /** Returns the selected services in self-preservation, or only the given one unless its name is empty. */
+    PagedListing<Hold> holds(AdminCalls admin, String service, ReadOptions read) {
+        var request = ListHoldsRequest.newBuilder()
+                .setNamespace(namespaceFor(service))
+                .setService(nameOf(service))
+                .setZone(zone())
+                .setPageSize(PagedListing.PAGE_SIZE)
+                .setRead(AdminCalls.readOptions(read));
         return PagedListing.fetchAll(
-                token -> client.listHolds(query("", PagedListing.PAGE_SIZE, token, read)),
-                HoldPage::holds,
-                HoldPage::nextPageToken,
-                HoldPage::header);
+                token -> admin.inHomeOf(request.getNamespace())
+                        .call(
+                                IncidentServiceGrpc.getListHoldsMethod(),
+                                request.setPageToken(token).build()),
+                ListHoldsResponse::getHoldsList,
+                ListHoldsResponse::getNextPageToken,
+                page -> AdminCalls.header(page.getHeader()));
     }
 }

@@ -1,5 +1,7 @@
 package io.serviceregistry.cli.command.catalog;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.command.job.GuardedProcessTree;
 import io.serviceregistry.cli.command.job.JobSignal;
@@ -7,6 +9,8 @@ import io.serviceregistry.cli.command.job.WrappedJob;
 import io.serviceregistry.cli.outcome.CliErrorReport;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.outcome.ProcessExitCodes;
+import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.cli.output.text.InstanceFormatter;
 import io.serviceregistry.client.AccessRefusedException;
@@ -20,6 +24,9 @@ import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.grpc.EndpointUri;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,17 +43,24 @@ import org.jspecify.annotations.Nullable;
  * process receives SIGTERM, SIGINT or SIGHUP. In the last two cases the child gets SIGTERM and a grace period. Other signals are forwarded.
  * The instance is deregistered last, by lease id, so a newer registration is not affected.
  *
+ * <p>The deregistration reports a crash if the child cannot start, if it fails without having been asked to stop, or if the crash file
+ * has a reason.
+ *
  * <p>The instance of a child that serves a port is STARTING until the port is open, and DRAINING before the child gets SIGTERM.
  */
 final class KeepAliveRunner {
     /** Longest wait for the registry to confirm DRAINING. It covers an election, and an outage must not prevent the stop. */
     private static final Duration MAX_STATUS_WAIT = Duration.ofSeconds(3);
 
+    /** Covers the longest reason that the registry keeps. */
+    private static final int MAX_CRASH_FILE_BYTES = 1_024;
+
     private final CliInvocationContext session;
     private final InstanceSpec spec;
     private final boolean ifAbsent;
     private final Optional<EndpointUri> awaitedEndpoint;
     private final Duration drain;
+    private final @Nullable Path crashFile;
     private final CompletableFuture<RegistrationState> finalState = new CompletableFuture<>();
     private final CompletableFuture<JobSignal> stopSignal = new CompletableFuture<>();
     private final CompletableFuture<JobSignal> repeatedSignal = new CompletableFuture<>();
@@ -55,12 +69,18 @@ final class KeepAliveRunner {
     private volatile @Nullable JobSignal deliveredSignal;
 
     KeepAliveRunner(
-            CliInvocationContext session, InstanceSpec spec, boolean ifAbsent, boolean checkPort, Duration drain) {
+            CliInvocationContext session,
+            InstanceSpec spec,
+            boolean ifAbsent,
+            boolean checkPort,
+            Duration drain,
+            @Nullable Path crashFile) {
         this.session = session;
         this.spec = spec;
         this.ifAbsent = ifAbsent;
         this.awaitedEndpoint = checkPort ? PortReadiness.findEndpoint(spec) : Optional.empty();
         this.drain = drain;
+        this.crashFile = crashFile;
     }
 
     /** Registers the instance, runs the child command if there is one, waits until the run ends, and returns the exit code. */
@@ -72,7 +92,9 @@ final class KeepAliveRunner {
             WrappedJob job = WrappedJob.prepare(session, this::onSignal);
             InstanceSpec initial = awaitedEndpoint.isPresent() ? spec.withStatus(ReportedStatus.STARTING) : spec;
             try (Registration registration = client.keepRegistered(initial, options)) {
-                return runRegistered(registration, job, program);
+                int exitCode = runRegistered(registration, job, program);
+                readCrashFile().ifPresent(reason -> reportCrash(registration, reason));
+                return exitCode;
             } finally {
                 // Wait until the listener has printed the final state of the registration.
                 awaitAny(Duration.ofSeconds(1), finalState);
@@ -95,7 +117,7 @@ final class KeepAliveRunner {
 
     private int supervise(Registration registration, WrappedJob job, List<String> program) throws IOException {
         try (GuardedProcessTree processes = new GuardedProcessTree(session.terminal())) {
-            CompletableFuture<Integer> exitCode = job.start(processes, program, Map.of());
+            CompletableFuture<Integer> exitCode = start(registration, job, processes, program);
             CompletableFuture<?> end = CompletableFuture.anyOf(exitCode, finalState, stopSignal);
             boolean offered = awaitedEndpoint.isEmpty() || offerWhenReady(registration, awaitedEndpoint.get(), end);
             end.join();
@@ -110,7 +132,54 @@ final class KeepAliveRunner {
             if (stopSignal.isDone()) {
                 return stopSignal.join().exitCode();
             }
-            return exitedByItself ? exitCode.join() : exitCodeOf(finalState.join());
+            if (!exitedByItself) {
+                return exitCodeOf(finalState.join());
+            }
+            int code = exitCode.join();
+            // Many programs survive SIGQUIT, so it explains only its own exit code.
+            boolean quit =
+                    code == JobSignal.QUIT.exitCode() && job.findExitSignal().equals(Optional.of(JobSignal.QUIT));
+            if (!ProcessExitCodes.isOrderly(code) && !quit) {
+                reportCrash(registration, ProcessExitCodes.describe(code));
+            }
+            return code;
+        }
+    }
+
+    private CompletableFuture<Integer> start(
+            Registration registration, WrappedJob job, GuardedProcessTree processes, List<String> program) {
+        try {
+            CompletableFuture<Integer> exitCode = job.start(processes, program, Map.of());
+            if (exitCode.isDone()) {
+                job.findExitSignal().ifPresent(stopSignal::complete); // the signal has prevented the start
+            }
+            return exitCode;
+        } catch (CliException e) {
+            reportCrash(registration, "the command could not be started");
+            throw e;
+        }
+    }
+
+    /** Returns the text of the crash file, or empty if there is none. */
+    private Optional<String> readCrashFile() {
+        if (crashFile == null || !Files.isRegularFile(crashFile)) {
+            return Optional.empty();
+        }
+        try (InputStream in = Files.newInputStream(crashFile)) {
+            return Optional.of(new String(in.readNBytes(MAX_CRASH_FILE_BYTES), UTF_8).strip())
+                    .filter(text -> !text.isEmpty());
+        } catch (IOException e) {
+            log("cannot read " + crashFile + "; reporting a planned stop");
+            return Optional.empty();
+        }
+    }
+
+    private void reportCrash(Registration registration, String reason) {
+        if (!registration.state().isFinal()) {
+            log("crashed: " + TerminalEscaper.escape(reason));
+            if (!registration.closeAsCrashed(reason)) {
+                log("the registry has not recorded the crash");
+            }
         }
     }
 
@@ -237,7 +306,7 @@ final class KeepAliveRunner {
                     && previous instanceof RegistrationState.Unreachable) {
                 log("renewals succeed again, lease " + registered.leaseId());
             }
-            if (current.isFinal()) {
+            if (current.isFinal() || current instanceof RegistrationState.Fenced) {
                 finalState.complete(current);
             }
         }

@@ -18,7 +18,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** The {@code services} command, which lists the services of a namespace. */
-@Command(name = "services", description = "List the services of a namespace with their instance counts.")
+@Command(
+        name = "services",
+        description = "List the services of a namespace, or of all with -n '*', with their instance counts.")
 public final class ListServicesCliCommand extends CliCommand {
 
     @Mixin

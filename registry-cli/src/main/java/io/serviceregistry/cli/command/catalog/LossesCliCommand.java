@@ -1,10 +1,15 @@
 package io.serviceregistry.cli.command.catalog;
 
 import io.serviceregistry.cli.command.common.CliCommand;
+import io.serviceregistry.cli.command.common.PagedListing;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
 import io.serviceregistry.cli.output.json.IncidentJson;
 import io.serviceregistry.cli.output.text.IncidentFormatter;
-import io.serviceregistry.client.LossPage;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.proto.v1.IncidentServiceGrpc;
+import io.serviceregistry.proto.v1.ListLossesRequest;
+import io.serviceregistry.proto.v1.ListLossesResponse;
+import io.serviceregistry.proto.v1.LostInstance;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -46,28 +51,32 @@ public final class LossesCliCommand extends CliCommand {
         if (limit <= 0) {
             throw new IllegalArgumentException("--limit: " + limit + " (expected: > 0)");
         }
-        List<LossPage.Loss> losses = new ArrayList<>();
-        LossPage page;
-        String token = "";
-        do {
-            page = session.client()
-                    .listLosses(scope.query(service, limit - losses.size(), token, consistency.options()));
-            losses.addAll(page.instances());
-            token = page.nextPageToken();
-        } while (!token.isEmpty() && losses.size() < limit);
-
+        List<LostInstance> losses = new ArrayList<>();
         String namespace = scope.namespaceFor(service);
+        var request = ListLossesRequest.newBuilder()
+                .setNamespace(namespace)
+                .setService(IncidentScopeOptions.nameOf(service))
+                .setRead(AdminCalls.readOptions(consistency.options()))
+                .setZone(scope.zone());
+        ListLossesResponse page;
+        do {
+            request.setPageSize(Math.min(limit - losses.size(), PagedListing.PAGE_SIZE));
+            page = session.admin().inHomeOf(namespace).call(IncidentServiceGrpc.getListLossesMethod(), request.build());
+            losses.addAll(page.getInstancesList());
+            request.setPageToken(page.getNextPageToken());
+        } while (!request.getPageToken().isEmpty() && losses.size() < limit);
+
         String none = namespace.isEmpty()
                 ? "No lost instances."
                 : "No lost instances match in the namespace " + namespace + ".";
         List<String> lines = new ArrayList<>();
-        page.massExpiries().forEach(each -> lines.add(IncidentFormatter.massExpiry(each)));
+        page.getMassExpiriesList().forEach(each -> lines.add(IncidentFormatter.massExpiry(each)));
         lines.addAll(
                 losses.isEmpty()
                         ? List.of(none)
                         : IncidentFormatter.losses(losses).lines(session.style()));
-        if (!token.isEmpty()) {
-            lines.add("Showing " + losses.size() + " of " + page.total() + " lost instances: raise --limit.");
+        if (!request.getPageToken().isEmpty()) {
+            lines.add("Showing " + losses.size() + " of " + page.getTotal() + " lost instances: raise --limit.");
         }
         session.print(IncidentJson.losses(page, losses), lines);
     }

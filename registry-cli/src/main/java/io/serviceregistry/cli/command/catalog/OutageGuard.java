@@ -21,23 +21,13 @@ final class OutageGuard {
     private boolean dryRun;
 
     @Option(
-            names = "--if-available",
-            description =
-                    "Fail instead of leaving a service without a healthy instance. Otherwise a terminal asks, and a script gets a warning.")
-    private boolean ifAvailable;
-
-    @Option(
             names = {"-y", "--yes"},
-            description = "Do not ask for confirmation.")
+            description =
+                    "Proceed even if a service loses its last healthy instance. Otherwise a terminal asks, and a script fails.")
     private boolean yes;
 
     boolean isDryRun() {
         return dryRun;
-    }
-
-    /** Returns true if the options need a cluster that can preview and reject the write. */
-    boolean isRequested() {
-        return dryRun || ifAvailable;
     }
 
     /** Reports the affected services and where their calls go, and returns both as JSON fields. Throws if the write must not take place. */
@@ -51,7 +41,8 @@ final class OutageGuard {
                 .filter(ServiceImpact::empties)
                 .map(ImpactReport::name)
                 .toList();
-        boolean asks = !emptied.isEmpty() && !isRequested() && mayAsk(session);
+        boolean needsConsent = !emptied.isEmpty() && !dryRun && !yes;
+        boolean asks = needsConsent && session.terminal().canAsk();
         // In JSON mode, standard error has only the error object, unless a person must decide.
         Consumer<String> out = dryRun && !session.isJson()
                 ? session.terminal()::print
@@ -65,25 +56,22 @@ final class OutageGuard {
                 .forEach(warning -> out.accept(TerminalEscaper.escape("Warning: " + warning)));
         if (!emptied.isEmpty()) {
             String names = ImpactReport.abbreviate(emptied);
-            if (!ifAvailable) {
+            if (asks || !needsConsent) {
                 out.accept("Warning: This leaves no healthy instance in " + names + '.');
             }
-            if (ifAvailable || (asks && !session.terminal().confirm("Continue?"))) {
+            if (needsConsent && !(asks && session.terminal().confirm("Continue?"))) {
                 throw new CliException(
                         CliExitCode.FAILED,
                         ErrorReason.LAST_HEALTHY_INSTANCE.name(),
-                        "nothing was changed: no healthy instance would be left in " + names);
+                        "nothing was changed: no healthy instance would be left in " + names
+                                + (asks ? "" : "; --yes proceeds anyway"));
             }
         }
         return TrafficSplitJson.of(traffic).set("affected_services", report.json());
     }
 
-    /** Returns true if the write must be conditional. It is also conditional if a person was not asked only because the preview was harmless. */
-    boolean isConditional(CliInvocationContext session, List<ServiceImpact> previewed) {
-        return ifAvailable || (mayAsk(session) && previewed.stream().noneMatch(ServiceImpact::empties));
-    }
-
-    private boolean mayAsk(CliInvocationContext session) {
-        return !yes && session.terminal().canAsk();
+    /** Returns true if the write must be conditional, because the user has not agreed to leave a service without a healthy instance. */
+    boolean isConditional(List<ServiceImpact> previewed) {
+        return !yes && previewed.stream().noneMatch(ServiceImpact::empties);
     }
 }

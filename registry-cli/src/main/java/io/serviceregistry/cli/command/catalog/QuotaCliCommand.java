@@ -10,11 +10,18 @@ import io.serviceregistry.cli.command.option.ConsistencyOptions;
 import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.json.WriteResultJson;
-import io.serviceregistry.client.AnswerHeader;
-import io.serviceregistry.client.NamespacesQuery;
-import io.serviceregistry.client.UsagePage;
+import io.serviceregistry.client.ReadOptions;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.internal.SizeSyntax;
+import io.serviceregistry.proto.v1.ListUsageRequest;
+import io.serviceregistry.proto.v1.ListUsageResponse;
+import io.serviceregistry.proto.v1.NamespaceUsage;
+import io.serviceregistry.proto.v1.QuotaServiceGrpc;
+import io.serviceregistry.proto.v1.ServiceUsage;
+import io.serviceregistry.proto.v1.SetQuotaRequest;
+import io.serviceregistry.proto.v1.SetQuotaResponse;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -51,7 +58,13 @@ public final class QuotaCliCommand extends CommandGroup {
             if (maxInstances == null && maxBytes == null) {
                 throw new IllegalArgumentException("specify --max-instances, --max-size or both");
             }
-            set(session, namespace, positive("--max-instances", maxInstances), positive("--max-size", maxBytes), "Set");
+            set(
+                    session,
+                    namespace,
+                    positive("--max-instances", maxInstances),
+                    positive("--max-size", maxBytes),
+                    "Set the quota of ",
+                    false);
         }
 
         /** Rejects 0, which the API takes for no limit, and an operator for the strictest one. */
@@ -63,14 +76,26 @@ public final class QuotaCliCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "clear", description = "Remove the quota of a namespace.")
+    @Command(
+            name = "clear",
+            description = "Remove the quota of a namespace. Idempotent: if there is none, it says so and succeeds.")
     public static final class Clear extends CliCommand {
         @Parameters(index = "0", paramLabel = "NAMESPACE", description = "Namespace whose quota to remove.")
         private String namespace = "";
 
         @Override
         protected void execute() {
-            set(session, namespace, 0, 0, "Cleared");
+            PagedListing<NamespaceUsage> all = usage(token -> fetchUsage(session, ReadOptions.linearizable(), token));
+            boolean exists = all.items().stream()
+                    .anyMatch(each -> each.getNamespace().equals(namespace)
+                            && (each.getMaxInstances() != 0 || each.getMaxSizeBytes() != 0));
+            set(
+                    session,
+                    namespace,
+                    0,
+                    0,
+                    exists ? "Cleared the quota of " : "Nothing changed: there is no quota for ",
+                    !exists);
         }
     }
 
@@ -81,78 +106,73 @@ public final class QuotaCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            NamespacesQuery query =
-                    NamespacesQuery.all().withPageSize(PagedListing.PAGE_SIZE).withRead(consistency.options());
-            UsagePage first = session.client().listUsage(query);
-            PagedListing<UsagePage.NamespaceUsage> all = PagedListing.fetchAll(
-                    token -> token.isEmpty() ? first : session.client().listUsage(query.withPageToken(token)),
-                    UsagePage::namespaces,
-                    UsagePage::nextPageToken,
-                    UsagePage::header);
+            ListUsageResponse first = fetchUsage(session, consistency.options(), "");
+            PagedListing<NamespaceUsage> all =
+                    usage(token -> token.isEmpty() ? first : fetchUsage(session, consistency.options(), token));
             session.print(json(first, all), () -> {
                 if (!all.items().isEmpty()) {
                     session.terminal().print(namespaces(all.items()));
                     session.terminal().print("");
                 }
-                if (!first.largestServices().isEmpty()) {
-                    session.terminal().print(services(first.largestServices()));
+                if (!first.getLargestServicesList().isEmpty()) {
+                    session.terminal().print(services(first.getLargestServicesList()));
                     session.terminal().print("");
                 }
                 session.terminal()
-                        .print("All data: " + SizeSyntax.describe(first.dataSizeBytes())
-                                + (first.maxDataSizeBytes() == 0
+                        .print("All data: " + SizeSyntax.describe(first.getDataSizeBytes())
+                                + (first.getMaxDataSizeBytes() == 0
                                         ? ""
-                                        : " of " + SizeSyntax.describe(first.maxDataSizeBytes())));
+                                        : " of " + SizeSyntax.describe(first.getMaxDataSizeBytes())));
                 session.terminal().print(all.footer());
             });
         }
 
-        private static ObjectNode json(UsagePage first, PagedListing<UsagePage.NamespaceUsage> all) {
+        private static ObjectNode json(ListUsageResponse first, PagedListing<NamespaceUsage> all) {
             ObjectNode json = WriteResultJson.empty()
                     .put("revision", all.header().revision())
-                    .put("data_size_bytes", first.dataSizeBytes())
-                    .put("max_data_size_bytes", first.maxDataSizeBytes());
+                    .put("data_size_bytes", first.getDataSizeBytes())
+                    .put("max_data_size_bytes", first.getMaxDataSizeBytes());
             ArrayNode namespaces = json.putArray("namespaces");
-            for (UsagePage.NamespaceUsage each : all.items()) {
+            for (NamespaceUsage each : all.items()) {
                 namespaces
                         .addObject()
-                        .put("namespace", each.namespace())
-                        .put("instances", each.instances())
-                        .put("size_bytes", each.sizeBytes())
-                        .put("max_instances", each.maxInstances())
-                        .put("max_size_bytes", each.maxSizeBytes());
+                        .put("namespace", each.getNamespace())
+                        .put("instances", each.getInstances())
+                        .put("size_bytes", each.getSizeBytes())
+                        .put("max_instances", each.getMaxInstances())
+                        .put("max_size_bytes", each.getMaxSizeBytes());
             }
             ArrayNode services = json.putArray("largest_services");
-            for (UsagePage.ServiceUsage each : first.largestServices()) {
+            for (ServiceUsage each : first.getLargestServicesList()) {
                 services.addObject()
-                        .put("namespace", each.namespace())
-                        .put("service", each.service())
-                        .put("instances", each.instances())
-                        .put("size_bytes", each.sizeBytes());
+                        .put("namespace", each.getNamespace())
+                        .put("service", each.getService())
+                        .put("instances", each.getInstances())
+                        .put("size_bytes", each.getSizeBytes());
             }
             return json;
         }
 
-        private static TextTable namespaces(List<UsagePage.NamespaceUsage> namespaces) {
+        private static TextTable namespaces(List<NamespaceUsage> namespaces) {
             TextTable table = new TextTable("NAMESPACE", "INSTANCES", "MAX INSTANCES", "SIZE", "MAX SIZE");
-            for (UsagePage.NamespaceUsage each : namespaces) {
+            for (NamespaceUsage each : namespaces) {
                 table.row(
-                        each.namespace(),
-                        each.instances(),
-                        each.maxInstances() == 0 ? "-" : Long.toString(each.maxInstances()),
-                        SizeSyntax.describe(each.sizeBytes()),
-                        each.maxSizeBytes() == 0 ? "-" : SizeSyntax.describe(each.maxSizeBytes()));
+                        each.getNamespace(),
+                        each.getInstances(),
+                        each.getMaxInstances() == 0 ? "-" : Long.toString(each.getMaxInstances()),
+                        SizeSyntax.describe(each.getSizeBytes()),
+                        each.getMaxSizeBytes() == 0 ? "-" : SizeSyntax.describe(each.getMaxSizeBytes()));
             }
             return table;
         }
 
-        private static TextTable services(List<UsagePage.ServiceUsage> services) {
+        private static TextTable services(List<ServiceUsage> services) {
             TextTable table = new TextTable("LARGEST SERVICES", "INSTANCES", "SIZE");
-            for (UsagePage.ServiceUsage each : services) {
+            for (ServiceUsage each : services) {
                 table.row(
-                        each.namespace() + '/' + each.service(),
-                        each.instances(),
-                        SizeSyntax.describe(each.sizeBytes()));
+                        each.getNamespace() + '/' + each.getService(),
+                        each.getInstances(),
+                        SizeSyntax.describe(each.getSizeBytes()));
             }
             return table;
         }
@@ -167,17 +187,42 @@ public final class QuotaCliCommand extends CommandGroup {
         }
     }
 
+    private static ListUsageResponse fetchUsage(CliInvocationContext session, ReadOptions read, String pageToken) {
+        var request = ListUsageRequest.newBuilder()
+                .setPageSize(PagedListing.PAGE_SIZE)
+                .setPageToken(pageToken)
+                .setRead(AdminCalls.readOptions(read))
+                .build();
+        return session.admin().call(QuotaServiceGrpc.getListUsageMethod(), request);
+    }
+
+    private static PagedListing<NamespaceUsage> usage(Function<String, ListUsageResponse> fetch) {
+        return PagedListing.fetchAll(
+                fetch,
+                ListUsageResponse::getNamespacesList,
+                ListUsageResponse::getNextPageToken,
+                page -> AdminCalls.header(page.getHeader()));
+    }
+
     private static void set(
-            CliInvocationContext session, String namespace, long maxInstances, long maxBytes, String verb) {
-        if (namespace.isBlank()) { // most likely an unset shell variable, which the API would take for "default"
-            throw new IllegalArgumentException("NAMESPACE: empty (expected: a name, such as default)");
-        }
-        AnswerHeader header = session.client().setQuota(namespace, maxInstances, maxBytes);
+            CliInvocationContext session,
+            String namespace,
+            long maxInstances,
+            long maxBytes,
+            String message,
+            boolean unchanged) {
+        var request = SetQuotaRequest.newBuilder()
+                .setNamespace(namespace)
+                .setMaxInstances(maxInstances)
+                .setMaxSizeBytes(maxBytes)
+                .build();
+        SetQuotaResponse response = session.admin().call(QuotaServiceGrpc.getSetQuotaMethod(), request);
         ObjectNode json = WriteResultJson.empty()
                 .put("namespace", namespace)
                 .put("max_instances", maxInstances)
                 .put("max_size_bytes", maxBytes)
-                .put("revision", header.revision());
-        session.print(json, List.of(TerminalEscaper.escape(verb + " the quota of " + namespace + '.')));
+                .put("unchanged", unchanged)
+                .put("revision", response.getHeader().getRevision());
+        session.print(json, List.of(TerminalEscaper.escape(message + namespace + '.')));
     }
 }

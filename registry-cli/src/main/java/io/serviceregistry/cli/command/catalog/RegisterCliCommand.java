@@ -9,6 +9,7 @@ import io.serviceregistry.client.GrantedLease;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.RegisterCondition;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +63,12 @@ public final class RegisterCliCommand extends CliCommand {
             description = "Time for which the instance is DRAINING before COMMAND gets SIGTERM. Default: 2s.")
     private @Nullable Duration drain;
 
+    @Option(
+            names = "--crash-file",
+            paramLabel = "FILE",
+            description = "With --keep-alive, report a crash on exit if FILE has any text, which becomes the reason.")
+    private @Nullable Path crashFile;
+
     @Parameters(
             index = "1..*",
             arity = "0..*",
@@ -77,6 +84,10 @@ public final class RegisterCliCommand extends CliCommand {
                     Objects.requireNonNull(command).commandLine(),
                     "a COMMAND needs --keep-alive: " + String.join(" ", program));
         }
+        if (crashFile != null && !keepAlive) {
+            throw new ParameterException(
+                    Objects.requireNonNull(command).commandLine(), "--crash-file needs --keep-alive");
+        }
         if (drain != null && program.isEmpty()) {
             throw new ParameterException(Objects.requireNonNull(command).commandLine(), "--drain needs a COMMAND");
         }
@@ -88,7 +99,7 @@ public final class RegisterCliCommand extends CliCommand {
             warnIfOptionsFollowProgram();
             boolean checkPort = !program.isEmpty() && !noPortCheck;
             Duration delay = drain == null ? DEFAULT_DRAIN : drain;
-            exitWith(new KeepAliveRunner(session, spec, ifAbsent, checkPort, delay).run(program));
+            exitWith(new KeepAliveRunner(session, spec, ifAbsent, checkPort, delay, crashFile).run(program));
             return;
         }
         GrantedLease lease =

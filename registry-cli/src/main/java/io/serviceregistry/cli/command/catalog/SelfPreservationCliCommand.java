@@ -10,12 +10,18 @@ import io.serviceregistry.cli.output.HumanDuration;
 import io.serviceregistry.cli.output.json.IncidentJson;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.cli.output.text.IncidentFormatter;
-import io.serviceregistry.client.HoldPage.Hold;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceFilter;
-import io.serviceregistry.client.Rule;
+import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.ServiceQuery;
-import io.serviceregistry.client.Verb;
+import io.serviceregistry.client.internal.admin.Rules;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.ExtendHoldRequest;
+import io.serviceregistry.proto.v1.Hold;
+import io.serviceregistry.proto.v1.IncidentServiceGrpc;
+import io.serviceregistry.proto.v1.ReleaseHoldRequest;
+import io.serviceregistry.proto.v1.ReleaseHoldResponse;
+import io.serviceregistry.proto.v1.Verb;
 import java.time.Duration;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -41,7 +47,7 @@ public final class SelfPreservationCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            PagedListing<Hold> holds = scope.holds(session.client(), consistency.options());
+            PagedListing<Hold> holds = scope.holds(session.admin(), "", consistency.options());
             holds.print(
                     session,
                     IncidentJson.holds(holds.items()),
@@ -77,15 +83,22 @@ public final class SelfPreservationCliCommand extends CommandGroup {
             }
             exitWith(selection.change(
                     session,
-                    selection.read(session.client()),
+                    selection.read(session.admin()),
                     this::extend,
                     "Extended self-preservation for %s.",
                     false));
         }
 
         private Hold extend(Hold hold) {
-            session.client().extendHold(hold.namespace(), hold.service(), duration);
-            return withRemaining(hold, duration.compareTo(hold.remaining()) > 0 ? duration : hold.remaining());
+            var request = ExtendHoldRequest.newBuilder()
+                    .setNamespace(hold.getNamespace())
+                    .setService(hold.getService())
+                    .setMinRemainingMillis(duration.toMillis())
+                    .build();
+            session.admin().inHomeOf(hold.getNamespace()).call(IncidentServiceGrpc.getExtendHoldMethod(), request);
+            return hold.toBuilder()
+                    .setRemainingMillis(Math.max(duration.toMillis(), hold.getRemainingMillis()))
+                    .build();
         }
     }
 
@@ -121,12 +134,22 @@ public final class SelfPreservationCliCommand extends CommandGroup {
                     ? "Dry run: would release %s."
                     : "Released %s. Expired instances whose removal delay has passed are removed within seconds.";
             exitWith(selection.change(
-                    session, selection.readWithinZone(session.client()), this::release, summary, dryRun));
+                    session, selection.readWithinZone(session.admin()), this::release, summary, dryRun));
         }
 
         private Hold release(Hold hold) {
-            session.client().releaseHold(hold.namespace(), hold.service());
-            return withRemaining(hold, Duration.ZERO);
+            sendRelease(hold.getNamespace(), hold.getService());
+            return hold.toBuilder().clearRemainingMillis().build();
+        }
+
+        private ReleaseHoldResponse sendRelease(String namespace, String service) {
+            var request = ReleaseHoldRequest.newBuilder()
+                    .setNamespace(namespace)
+                    .setService(service)
+                    .build();
+            return session.admin()
+                    .inHomeOf(namespace.isEmpty() ? InstanceKey.DEFAULT_NAMESPACE : namespace)
+                    .call(AdminServiceGrpc.getReleaseHoldMethod(), request);
         }
 
         private void releaseOne(String namespace, String service) {
@@ -135,7 +158,7 @@ public final class SelfPreservationCliCommand extends CommandGroup {
                     session,
                     dryRun,
                     "instance",
-                    new Rule(Set.of(Verb.DISCOVER), namespace, service),
+                    Rules.of(Set.of(Verb.VERB_DISCOVER), namespace, service),
                     () -> session.client()
                             .allInstances(query)
                             .filter(Instance::held)
@@ -147,15 +170,10 @@ public final class SelfPreservationCliCommand extends CommandGroup {
                 DeletionPreview.printDryRun(session, json, "would release " + subject, retained);
                 return;
             }
-            long revision = session.client().releaseHold(namespace, service).revision();
+            long revision = sendRelease(namespace, service).getHeader().getRevision();
             session.print(
                     retained.addCount(json.put("revision", revision)),
                     "Released " + subject + ": revision " + revision);
         }
-    }
-
-    private static Hold withRemaining(Hold hold, Duration remaining) {
-        return new Hold(
-                hold.namespace(), hold.service(), remaining, hold.held(), hold.live(), hold.minLive(), hold.zones());
     }
 }

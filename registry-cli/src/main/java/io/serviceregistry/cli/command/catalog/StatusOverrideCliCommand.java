@@ -6,15 +6,22 @@ import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.common.PagedListing;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
 import io.serviceregistry.cli.command.option.OverrideScopeArguments;
+import io.serviceregistry.cli.output.ListedOverrides;
 import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.json.StatusOverrideJson;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.cli.output.text.StatusOverrideFormatter;
 import io.serviceregistry.client.AnswerHeader;
-import io.serviceregistry.client.DrainPage;
 import io.serviceregistry.client.EffectiveStatus;
+import io.serviceregistry.client.ErrorReason;
+import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSelection;
-import io.serviceregistry.client.OverridesQuery;
+import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.internal.ServiceName;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.ListOverridesRequest;
+import io.serviceregistry.proto.v1.ListOverridesResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,7 +60,7 @@ public final class StatusOverrideCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            runner.run(session, scope.selection(), status);
+            runner.run(session, scope, status);
         }
     }
 
@@ -70,7 +77,7 @@ public final class StatusOverrideCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            clear(session, scope.selection());
+            clear(session, scope);
         }
     }
 
@@ -80,7 +87,7 @@ public final class StatusOverrideCliCommand extends CommandGroup {
         @Option(
                 names = {"-n", "--namespace", "--ns"},
                 paramLabel = "NAMESPACE",
-                description = "Namespace to list. Default: all namespaces.")
+                description = "Namespace to list. Default: REGISTRY_NAMESPACE, then all namespaces.")
         private String namespace = "";
 
         @Mixin
@@ -88,22 +95,42 @@ public final class StatusOverrideCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            OverridesQuery query = OverridesQuery.all()
-                    .withNamespace(namespace)
-                    .withPageSize(PagedListing.PAGE_SIZE)
-                    .withRead(consistency.options());
-            PagedListing<DrainPage.Entry> all = PagedListing.fetchAll(
-                    token -> session.client().listDrains(query.withPageToken(token)),
-                    DrainPage::overrides,
-                    DrainPage::nextPageToken,
-                    DrainPage::header);
+            var request = ListOverridesRequest.newBuilder()
+                    .setNamespace(ServiceName.emptyIfAll(namespace))
+                    .setPageSize(PagedListing.PAGE_SIZE)
+                    .setRead(AdminCalls.readOptions(consistency.options()));
+            var all = PagedListing.fetchAll(
+                    token -> session.admin()
+                            .inHomeOf(request.getNamespace())
+                            .call(
+                                    AdminServiceGrpc.getListOverridesMethod(),
+                                    request.setPageToken(token).build()),
+                    ListedOverrides::of,
+                    ListOverridesResponse::getNextPageToken,
+                    page -> AdminCalls.header(page.getHeader()));
             var json = StatusOverrideJson.of(all.header(), all.items());
             long now = all.header().registryTimeMillis();
             all.print(session, json, overrides -> StatusOverrideFormatter.table(overrides, now), "No overrides.");
         }
     }
 
-    static void clear(CliInvocationContext session, InstanceSelection scope) {
+    static void clear(CliInvocationContext session, OverrideScopeArguments arguments) {
+        InstanceSelection scope = arguments.selection(session);
+        try {
+            clear(session, scope);
+        } catch (RegistryException e) {
+            if (e.reason() != ErrorReason.OVERRIDE_NOT_FOUND || !DrainRunner.isImplicitlyEverywhere(arguments, scope)) {
+                throw DrainRunner.explained(e, arguments, scope);
+            }
+            // Release 1.3.0 stored the drain of the same arguments in this namespace.
+            clear(
+                    session,
+                    new InstanceSelection(
+                            InstanceKey.DEFAULT_NAMESPACE, "", "", scope.zone(), scope.host(), scope.selector()));
+        }
+    }
+
+    private static void clear(CliInvocationContext session, InstanceSelection scope) {
         AnswerHeader header = session.client().undrain(scope);
         session.print(
                 WriteResultJson.of(scope).put("revision", header.revision()),

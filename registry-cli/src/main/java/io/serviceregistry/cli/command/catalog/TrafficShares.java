@@ -3,7 +3,6 @@ package io.serviceregistry.cli.command.catalog;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.output.TextTable;
-import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.Warmup;
@@ -12,15 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 
 /** The shares of the calls that the instances of a service get from a default balancer without a zone preference. */
 final class TrafficShares {
-    private static final int MAX_WEIGHT = 1_000_000;
-
-    /** The largest relative error that rounding to a whole weight may cause in a requested share. */
-    private static final double MAX_ERROR = 0.2;
-
     private final List<Instance> instances;
 
     /** The current weight of each instance that gets calls, in hundredths. */
@@ -34,31 +27,6 @@ final class TrafficShares {
             weights.put(called.key(), (long) called.spec().weight() * called.warmupPercent());
         }
         this.total = weights.values().stream().mapToLong(Long::longValue).sum();
-    }
-
-    /** Returns the weight at which the selected instances, or one future instance, together get the given share after all warm-ups. */
-    int weightFor(double percent, Set<InstanceKey> selected) {
-
-        long others = instances.stream()
-                .filter(each -> weights.containsKey(each.key()) && !selected.contains(each.key()))
-                .mapToLong(each -> each.spec().weight())
-                .sum();
-        if (others == 0) {
-            throw new IllegalArgumentException("--share needs a healthy instance outside the selection; use --weight");
-        }
-        long count = Math.max(
-                1,
-                instances.stream()
-                        .filter(each -> selected.contains(each.key())
-                                && (weights.containsKey(each.key()) || each.status() == EffectiveStatus.STARTING))
-                        .count());
-        long weight = Math.max(1, Math.min(MAX_WEIGHT, Math.round(others * percent / (100 - percent) / count)));
-        double nearest = 100.0 * weight * count / (weight * count + others);
-        if (Math.abs(nearest - percent) > MAX_ERROR * percent) {
-            throw new IllegalArgumentException("the nearest possible share is " + format(nearest)
-                    + "; change the weights of the other instances first, with 'weight set --all'");
-        }
-        return (int) weight;
     }
 
     TextTable table() {

@@ -6,6 +6,7 @@ import io.serviceregistry.cli.command.option.ClusterChoiceOptions;
 import io.serviceregistry.cli.command.option.InstanceFilterOption;
 import io.serviceregistry.cli.command.option.NamespaceOption;
 import io.serviceregistry.cli.command.option.SelectorOption;
+import io.serviceregistry.cli.output.Terminal;
 import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.json.WatchEventJson;
 import io.serviceregistry.cli.output.text.WatchEventFormatter;
@@ -18,7 +19,8 @@ import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.WatchedInstances;
-import java.time.Duration;
+import io.serviceregistry.internal.ServiceName;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -33,13 +35,10 @@ import picocli.CommandLine.Parameters;
         name = "watch",
         description = {
             "Watch services for changes.",
-            "Prints the current instances, then every change with its reason, until interrupted. If a"
-                    + " node fails, the watch resumes on another node."
+            "Prints the current instances, then every change with its reason, until interrupted or the reader of its"
+                    + " output exits. If a node fails, the watch resumes on another node."
         })
 public final class WatchCliCommand extends CliCommand {
-    /** Interval at which the staleness of a mirror is polled. Polling sends no request. */
-    private static final Duration STALENESS_INTERVAL = Duration.ofMillis(200);
-
     @Parameters(
             arity = "0..*",
             paramLabel = "SERVICE",
@@ -61,8 +60,11 @@ public final class WatchCliCommand extends CliCommand {
     @Option(names = "--once", description = "Print the current instances and exit.")
     private boolean once;
 
+    @ArgGroup(exclusive = false)
+    private WatchHandler.@Nullable Options exec;
+
     @Override
-    protected void execute() throws InterruptedException {
+    protected void execute() throws IOException, InterruptedException {
         ClusterChoice choice = cluster.value();
         if (choice.isFailover() && services.size() != 1) {
             throw new IllegalArgumentException("--failover needs exactly one SERVICE");
@@ -71,32 +73,64 @@ public final class WatchCliCommand extends CliCommand {
                 .inNamespace(namespace.value())
                 .withFilter(filter == null ? InstanceFilter.HEALTHY : filter.value())
                 .withSelector(selector.value());
-        PrintingListener listener = new PrintingListener(!choice.equals(ClusterChoice.DEFAULT));
+        boolean federated = !choice.equals(ClusterChoice.DEFAULT);
+        WatchHandler handler = exec == null ? null : new WatchHandler(session, exec, federated);
+        Terminal.Reader reader = session.terminal().reader();
+        StateListener listener = handler == null ? new PrintingListener(federated) : new StateListener();
         try (RegistryClient client = session.connectLongLived();
                 InstanceWatch watch = client.discovery(choice).watch(query, listener)) {
             listener.watch.complete(watch);
             watch.awaitSynced(session.options().timeout());
-            while (listener.federated && !once && !listener.finalState.isDone()) {
+            listener.synced.join();
+            WatchStatusMessages.noticeMissing(session, watch);
+            if (once && handler != null) {
+                handler.run(watch);
+            }
+            while (!once && !listener.finalState.isDone() && reader.isPresent()) {
+                if (handler != null) {
+                    handler.runIfDue(watch);
+                }
                 listener.printStalenessIfChanged();
-                session.clock().sleep(STALENESS_INTERVAL);
+                session.clock().sleep(Terminal.Reader.CHECK_INTERVAL);
             }
-            WatchState last =
-                    once ? listener.printed.thenApply(done -> watch.state()).join() : listener.finalState.join();
-            if (last instanceof WatchState.Rejected rejected) {
-                throw rejected.cause();
+            WatchStatusMessages.throwIfRejected(listener.finalState.getNow(watch.state()));
+        }
+    }
+
+    /** Prints the connection state of the watch to standard error. */
+    private class StateListener implements WatchListener {
+        final CompletableFuture<WatchState> finalState = new CompletableFuture<>();
+        final CompletableFuture<Void> synced = new CompletableFuture<>();
+        final CompletableFuture<InstanceWatch> watch = new CompletableFuture<>();
+        private final WatchStatusMessages messages = new WatchStatusMessages(session.clock());
+
+        /** Reports a mirror that has become stale or fresh, for which a watch has no event. */
+        void printStalenessIfChanged() {}
+
+        @Override
+        public void synced(WatchedInstances previous, WatchedInstances current) {
+            synced.complete(null);
+        }
+
+        @Override
+        public void stateChanged(WatchState previous, WatchState current) {
+            if (current.refusal().isPresent()) {
+                finalState.complete(current);
+                return;
             }
-            if (last.refusal().isPresent()) {
-                throw last.refusal().get();
+            messages.line(current).ifPresent(line -> session.terminal().notice("registryctl: " + line));
+            if (current.isFinal()) {
+                finalState.complete(current);
             }
         }
     }
 
-    /** Prints instances and changes to standard output, and the connection state of the watch to standard error. */
-    private final class PrintingListener implements WatchListener {
-        private final CompletableFuture<WatchState> finalState = new CompletableFuture<>();
-        private final CompletableFuture<Void> printed = new CompletableFuture<>();
-        private final WatchStatusMessages messages = new WatchStatusMessages(session.clock());
-        private final CompletableFuture<InstanceWatch> watch = new CompletableFuture<>();
+    private boolean isEverywhere() {
+        return namespace.value().equals(ServiceName.ALL_NAMESPACES);
+    }
+
+    /** Also prints instances and changes to standard output. */
+    private final class PrintingListener extends StateListener {
         private final boolean federated;
         private String selectedCluster = "";
         private String printedCluster = "";
@@ -106,7 +140,7 @@ public final class WatchCliCommand extends CliCommand {
             this.federated = federated;
         }
 
-        /** Reports a mirror that has become stale or fresh, for which a watch has no event. */
+        @Override
         synchronized void printStalenessIfChanged() {
             InstanceWatch open = watch.join();
             if (open.isStale() != printedStale
@@ -131,35 +165,24 @@ public final class WatchCliCommand extends CliCommand {
                 printedStale = open.isStale();
                 session.print(WatchEventJson.syncedInCluster(current, printedCluster, open.age(), printedStale), () -> {
                     session.terminal().print(WatchEventFormatter.cluster(printedCluster, open.age(), printedStale));
-                    session.terminal().print(WatchEventFormatter.synced(current, session.style()));
+                    session.terminal().print(WatchEventFormatter.synced(current, session.style(), isEverywhere()));
                 });
             } else if (session.isJson()) {
                 session.terminal().print(TerminalEscaper.json(WatchEventJson.synced(current)));
             } else {
-                session.terminal().print(WatchEventFormatter.synced(current, session.style()));
+                session.terminal().print(WatchEventFormatter.synced(current, session.style(), isEverywhere()));
             }
-            printed.complete(null);
+            super.synced(previous, current);
         }
 
         @Override
         public void changed(InstanceChanges changes, WatchedInstances current) {
             if (session.isJson()) {
-                WatchEventJson.changes(changes)
+                WatchEventJson.changes(changes, current)
                         .forEach(line -> session.terminal().print(TerminalEscaper.json(line)));
             } else {
-                session.terminal().print(WatchEventFormatter.changes(changes, session.style()));
-            }
-        }
-
-        @Override
-        public void stateChanged(WatchState previous, WatchState current) {
-            if (current.refusal().isPresent()) {
-                finalState.complete(current);
-                return;
-            }
-            messages.line(current).ifPresent(line -> session.terminal().notice("registryctl: " + line));
-            if (current.isFinal()) {
-                finalState.complete(current);
+                session.terminal()
+                        .print(WatchEventFormatter.changes(changes, current, session.style(), isEverywhere()));
             }
         }
     }

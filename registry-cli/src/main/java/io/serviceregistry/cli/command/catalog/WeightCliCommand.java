@@ -14,7 +14,6 @@ import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.cli.output.text.StatusOverrideFormatter;
 import io.serviceregistry.client.AnswerHeader;
-import io.serviceregistry.client.FeatureLevelTooLowException;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.InstanceKey;
@@ -27,9 +26,8 @@ import io.serviceregistry.client.TrafficPreview;
 import io.serviceregistry.client.TrafficShift;
 import io.serviceregistry.client.TrafficShiftPage;
 import io.serviceregistry.client.WeightOverride;
-import io.serviceregistry.client.WeightOverrideRequest;
 import io.serviceregistry.client.WeightScope;
-import java.time.Duration;
+import io.serviceregistry.internal.ServiceName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -90,14 +88,7 @@ public final class WeightCliCommand extends CommandGroup {
                             ? TrafficShift.toWeight(scope, weight)
                             : TrafficShift.toShare(scope, Objects.requireNonNull(share)),
                     session);
-            try {
-                reviewAndWrite(shift);
-            } catch (FeatureLevelTooLowException e) {
-                if (guard.isRequested() || (share != null && (share == 0 || share >= 100))) {
-                    throw e;
-                }
-                writeFixedWeight(shift);
-            }
+            reviewAndWrite(shift);
         }
 
         private void reviewAndWrite(TrafficShift shift) {
@@ -109,7 +100,7 @@ public final class WeightCliCommand extends CommandGroup {
             ObjectNode json = json(shift.scope()).setAll(guard.review(session, traffic, affected, preview.warnings()));
             ShiftEffect effect = guard.isDryRun()
                     ? preview
-                    : session.client().shiftTraffic(shift.withIfAvailable(guard.isConditional(session, affected)));
+                    : session.client().shiftTraffic(shift.withIfAvailable(guard.isConditional(affected)));
             WeightOverride override = effect.override();
             json.put("weight", override.weight())
                     .put("revision", effect.header().revision())
@@ -138,27 +129,6 @@ public final class WeightCliCommand extends CommandGroup {
             } else {
                 printResult(session, shift.scope(), json, message);
             }
-        }
-
-        /** Replaces the override in a cluster that cannot store a share yet. */
-        private void writeFixedWeight(TrafficShift shift) {
-            WeightScope scope = shift.scope();
-            int chosen =
-                    share == null ? shift.weight() : shares(session, scope).weightFor(share, selected(session, scope));
-            AnswerHeader header = session.client()
-                    .setWeightOverride(new WeightOverrideRequest(
-                            scope,
-                            chosen,
-                            shift.reason() == null ? "" : shift.reason(),
-                            shift.owner(),
-                            Duration.ZERO.equals(shift.expiresAfter()) ? null : shift.expiresAfter()));
-            session.noticeUnlessJson(
-                    "Warning: Below feature level 12, the weight is fixed, and an edit replaces the reason and the expiry.");
-            printResult(
-                    session,
-                    scope,
-                    json(scope).put("weight", chosen).put("revision", header.revision()),
-                    "Weight of " + scope + ": " + chosen + ", revision " + header.revision());
         }
     }
 
@@ -202,7 +172,7 @@ public final class WeightCliCommand extends CommandGroup {
         @Option(
                 names = {"-n", "--namespace", "--ns"},
                 paramLabel = "NAMESPACE",
-                description = "Namespace to list. Default: all namespaces.")
+                description = "Namespace to list. Default: REGISTRY_NAMESPACE, then all namespaces.")
         private String namespace = "";
 
         @Mixin
@@ -211,7 +181,7 @@ public final class WeightCliCommand extends CommandGroup {
         @Override
         protected void execute() {
             OverridesQuery query = OverridesQuery.all()
-                    .withNamespace(namespace)
+                    .withNamespace(ServiceName.emptyIfAll(namespace))
                     .withPageSize(PagedListing.PAGE_SIZE)
                     .withRead(consistency.options());
             PagedListing<TrafficShiftPage.Entry> all = PagedListing.fetchAll(

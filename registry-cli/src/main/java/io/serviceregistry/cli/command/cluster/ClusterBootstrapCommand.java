@@ -7,6 +7,7 @@ import io.serviceregistry.cli.outcome.CliErrorReport;
 import io.serviceregistry.cli.time.PollingDeadline;
 import io.serviceregistry.client.IndeterminateException;
 import io.serviceregistry.client.UnavailableException;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,9 @@ public final class ClusterBootstrapCommand extends CliCommand {
     private boolean bootstrap(PollingDeadline deadline) {
         while (true) {
             try {
-                return session.client().bootstrapCluster();
+                return session.admin()
+                        .call(AdminServiceGrpc.getBootstrapClusterMethod())
+                        .getCreated();
             } catch (UnavailableException | IndeterminateException e) {
                 if (!deadline.pause()) {
                     throw e;

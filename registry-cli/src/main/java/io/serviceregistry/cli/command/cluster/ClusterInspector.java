@@ -3,18 +3,18 @@ package io.serviceregistry.cli.command.cluster;
 import io.serviceregistry.cli.cluster.ClusterStatusCollector;
 import io.serviceregistry.cli.cluster.ClusterStatusReport;
 import io.serviceregistry.cli.cluster.MemberDescriptor;
-import io.serviceregistry.cli.cluster.NodeStatusSource;
 import io.serviceregistry.cli.command.common.CliCredentials;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.local.LocalNode;
 import io.serviceregistry.cli.outcome.CliErrorReport;
 import io.serviceregistry.client.AccessRefusedException;
-import io.serviceregistry.client.Member;
-import io.serviceregistry.client.NodeDetails;
-import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.Member;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -81,12 +81,14 @@ final class ClusterInspector implements AutoCloseable {
     /** Returns an inspector of any cluster. The member list is fetched from one of the given nodes. */
     static ClusterInspector of(CliInvocationContext session, List<String> addresses) {
         try (RegistryClient client = session.connect(addresses)) {
-            List<Member> members = client.listMembers().members();
+            List<Member> members = AdminCalls.of(client)
+                    .call(AdminServiceGrpc.getListMembersMethod())
+                    .getMembersList();
             RejectedMembers.printReasons(session, members);
             List<MemberDescriptor> targets =
                     members.stream().map(ClusterInspector::target).toList();
             boolean fromReplica =
-                    members.stream().anyMatch(member -> member.grpcAddress().isEmpty());
+                    members.stream().anyMatch(member -> member.getGrpcAddress().isEmpty());
             return new ClusterInspector(
                     session,
                     addresses,
@@ -123,8 +125,9 @@ final class ClusterInspector implements AutoCloseable {
     }
 
     private static MemberDescriptor target(Member member) {
-        String http = member.httpAddress().isEmpty() ? null : member.httpAddress();
-        return new MemberDescriptor(member.nodeId(), member.grpcAddress(), http, member.peerAddress(), null, null);
+        String http = member.getHttpAddress().isEmpty() ? null : member.getHttpAddress();
+        return new MemberDescriptor(
+                member.getNodeId(), member.getGrpcAddress(), http, member.getPeerAddress(), null, null);
     }
 
     ClusterStatusReport poll() {
@@ -137,7 +140,7 @@ final class ClusterInspector implements AutoCloseable {
 
     /** Returns true if the node at this address reports that it is ready. */
     boolean isReady(String address) {
-        return probe(address).filter(response -> response.status().ready()).isPresent();
+        return probe(address).filter(StatusResponse::getReady).isPresent();
     }
 
     /** Returns the TLS errors of nodes that accepted a connection but were unreachable in the last poll. */
@@ -154,16 +157,17 @@ final class ClusterInspector implements AutoCloseable {
         }
     }
 
-    private Optional<NodeStatusSource.Response> fetch(MemberDescriptor member) {
+    private Optional<StatusResponse> fetch(MemberDescriptor member) {
         if (relay == null) {
             return probe(member.grpc());
         }
         try {
-            return relay.listMemberDetails().stream()
-                    .filter(listed -> listed.value().nodeId().equals(member.id()))
-                    .filter(listed -> RejectedMembers.findReason(listed.value()).isEmpty())
+            return AdminCalls.of(relay).call(AdminServiceGrpc.getListMembersMethod()).getMembersList().stream()
+                    .filter(listed -> listed.getNodeId().equals(member.id()))
+                    .filter(listed -> RejectedMembers.findReason(listed).isEmpty())
                     .findAny()
-                    .flatMap(NodeStatusSource.Response::ofListed);
+                    .filter(Member::hasStatus)
+                    .map(Member::getStatus);
         } catch (AccessRefusedException e) {
             throw e;
         } catch (RegistryException e) {
@@ -171,14 +175,13 @@ final class ClusterInspector implements AutoCloseable {
         }
     }
 
-    private Optional<NodeStatusSource.Response> probe(String address) {
+    private Optional<StatusResponse> probe(String address) {
         handshakeFailures.remove(address);
         if (!isListening(address, timeout)) {
             return Optional.empty(); // fail fast; the client would keep retrying
         }
         try {
-            NodeDetails<NodeStatus> details = client.statusDetails(address);
-            return Optional.of(NodeStatusSource.Response.of(details.value(), details));
+            return Optional.of(AdminCalls.of(client).at(address).call(AdminServiceGrpc.getStatusMethod()));
         } catch (AccessRefusedException e) {
             throw e;
         } catch (RegistryException e) {

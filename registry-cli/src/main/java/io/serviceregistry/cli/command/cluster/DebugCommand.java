@@ -2,11 +2,17 @@ package io.serviceregistry.cli.command.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.cluster.MemberResponses;
-import io.serviceregistry.cli.command.common.AtomicOutputFile;
 import io.serviceregistry.cli.command.common.CliCommand;
+import io.serviceregistry.cli.command.common.FileArgument;
+import io.serviceregistry.cli.command.common.OutputFile;
+import io.serviceregistry.cli.output.ColorMode;
 import io.serviceregistry.cli.output.json.WriteResultJson;
-import io.serviceregistry.client.NodeDiagnostics;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.proto.v1.DiagnosticsServiceGrpc;
+import io.serviceregistry.proto.v1.GetDiagnosticsResponse;
+import io.serviceregistry.proto.v1.ListTopCallersResponse;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +24,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +38,9 @@ import picocli.CommandLine.Parameters;
         name = "debug",
         description = {
             "Save diagnostic reports of all reachable nodes in one archive.",
-            "Collects the status, effective settings, metrics, recent events and threads of each node, also"
-                    + " without a quorum. Needs the permission 'operate:*/*'. The archive contains names and"
-                    + " addresses, but no token, private key or stored value."
+            "Collects the status, effective settings, metrics, recent events and threads of each node, and"
+                    + " the output of 'top', also without a quorum. Needs the permission 'operate:*/*'. The"
+                    + " archive contains names and addresses, but no token, private key or stored value."
         })
 public final class DebugCommand extends CliCommand {
     private static final DateTimeFormatter DEFAULT_NAME = DateTimeFormatter.ofPattern(
@@ -43,7 +51,8 @@ public final class DebugCommand extends CliCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "FILE",
-            description = "The ZIP file to write. Default: registry-debug-TIME.zip.")
+            converter = FileArgument.OrStream.class,
+            description = "The ZIP file to write, or - for standard output. Default: registry-debug-TIME.zip.")
     private @Nullable Path file;
 
     @Option(names = "--force", description = "Overwrite an existing file.")
@@ -52,9 +61,10 @@ public final class DebugCommand extends CliCommand {
     @Override
     protected void execute() throws IOException {
         Path target = file == null ? Path.of(DEFAULT_NAME.format(session.clock().now())) : file;
-        AtomicOutputFile output = AtomicOutputFile.at(target, force);
-        MemberResponses<NodeDiagnostics> responses = collect();
-        long bytes = output.write(staged -> write(staged, responses));
+        OutputFile output = OutputFile.binary(session, target, force);
+        MemberResponses<GetDiagnosticsResponse> responses = collect();
+        String top = topCallers();
+        long bytes = output.write(staged -> write(staged, responses, top));
 
         ObjectNode json = WriteResultJson.empty().put("file", target.toString()).put("bytes", bytes);
         responses.byNode().keySet().forEach(json.putArray("nodes")::add);
@@ -63,28 +73,45 @@ public final class DebugCommand extends CliCommand {
             failed.put(node, error);
             session.noticeUnlessJson("No reports from " + node + ": " + error);
         });
-        session.print(
+        output.report(
                 json,
                 "Saved the reports of " + String.join(", ", responses.byNode().keySet()) + " to " + target);
     }
 
     /** Uses two clients: the request for the members must fail over quickly, while a slow node gets the whole timeout for its reports. */
-    private MemberResponses<NodeDiagnostics> collect() {
+    private MemberResponses<GetDiagnosticsResponse> collect() {
         List<String> addresses = session.allAddresses();
         try (RegistryClient each =
                 session.connectToEach(addresses, session.credentialsResolver().forDefaultNodes())) {
             return MemberResponses.gather(
-                    session.client(), addresses, each.async()::diagnostics, NodeDiagnostics::header);
+                    session.admin(),
+                    addresses,
+                    address ->
+                            AdminCalls.of(each).at(address).callAsync(DiagnosticsServiceGrpc.getGetDiagnosticsMethod()),
+                    response -> response.getHeader().getNodeId());
+        }
+    }
+
+    /** Returns the output of {@code top}, or the reason why there is none, as on a node of release 1.3.0. */
+    private String topCallers() {
+        try {
+            ListTopCallersResponse top = TopCommand.fetch(session.admin(), TopCommand.MAX_ROWS);
+            return Stream.concat(
+                            TopCommand.table(top).lines(ColorMode.PLAIN).stream(), TopCommand.notices(top).stream())
+                    .collect(Collectors.joining("\n", "", "\n"));
+        } catch (RegistryException e) {
+            return e.getMessage() + "\n";
         }
     }
 
     /** Writes the archive, and returns its size in bytes. */
-    private static long write(Path archive, MemberResponses<NodeDiagnostics> responses) throws IOException {
-        Map<String, String> entries = new TreeMap<>();
+    private static long write(Path archive, MemberResponses<GetDiagnosticsResponse> responses, String top)
+            throws IOException {
+        Map<String, String> entries = new TreeMap<>(Map.of("top.txt", top));
         responses
                 .byNode()
                 .forEach((node, diagnostics) -> diagnostics
-                        .reports()
+                        .getReportsMap()
                         .forEach((name, text) -> entries.put(safeName(node) + "/" + safeName(name), text)));
         responses.failedNodes().forEach((node, error) -> entries.put(safeName(node) + "/error.txt", error + "\n"));
         try (FileOutputStream out = new FileOutputStream(archive.toFile());

@@ -11,7 +11,7 @@ import io.serviceregistry.cli.local.NodeCommandLine;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.time.PollingDeadline;
-import io.serviceregistry.client.NodeRole;
+import io.serviceregistry.proto.v1.NodeRole;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -26,7 +26,6 @@ final class LocalNodeStarter {
 
     private static final Duration INTERVAL = Duration.ofMillis(150);
     private static final int LOG_TAIL_LINES = 3;
-    private static final int GRANTS_FEATURE_LEVEL = 4;
 
     private final CliInvocationContext session;
     private final LocalCluster cluster;
@@ -111,28 +110,18 @@ final class LocalNodeStarter {
                 .filter(member ->
                         started.stream().anyMatch(process -> process.node().id().equals(member.id())))
                 .map(MemberStatusReport::status)
-                .anyMatch(status -> status == null || status.header().role() == NodeRole.NOT_SERVING);
+                .anyMatch(status -> status == null || status.getHeader().getRole() == NodeRole.NODE_ROLE_NOT_SERVING);
     }
 
     /** Returns whether the awaited nodes are healthy and there is a leader. If all nodes are awaited, the whole cluster must be ready. */
-    private boolean areServing(ClusterStatusReport report, Set<String> awaited) {
+    private static boolean areServing(ClusterStatusReport report, Set<String> awaited) {
         if (report.members().stream().map(MemberStatusReport::id).allMatch(awaited::contains)) {
-            return report.isServing() && (!cluster.spec().secure() || supportsGrants(report));
+            return report.isServing();
         }
         return report.leader().isPresent()
                 && report.members().stream()
                         .filter(member -> awaited.contains(member.id()))
                         .allMatch(MemberStatusReport::healthy);
-    }
-
-    /**
-     * Returns whether all members are at the feature level for grants. A new cluster reaches that level shortly after it is ready, and the
-     * next command may create a token.
-     */
-    private static boolean supportsGrants(ClusterStatusReport report) {
-        return report.members().stream()
-                .map(MemberStatusReport::status)
-                .allMatch(status -> status != null && status.featureLevel() >= GRANTS_FEATURE_LEVEL);
     }
 
     private void printProgress(ClusterStatusReport report, Set<String> awaited) {

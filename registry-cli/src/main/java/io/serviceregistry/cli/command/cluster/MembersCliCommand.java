@@ -8,13 +8,16 @@ import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.cli.output.text.NodeStatusFormatter;
-import io.serviceregistry.client.Member;
-import io.serviceregistry.client.NewMember;
-import io.serviceregistry.client.NodeDetails;
 import io.serviceregistry.internal.port.DefaultPorts;
+import io.serviceregistry.proto.v1.AddMemberRequest;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.Member;
+import io.serviceregistry.proto.v1.RemoveMemberRequest;
+import io.serviceregistry.proto.v1.ReplaceMemberRequest;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -28,10 +31,11 @@ public final class MembersCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            List<NodeDetails<Member>> details = session.client().listMemberDetails();
-            List<Member> members = details.stream().map(NodeDetails::value).toList();
+            List<Member> members = session.admin()
+                    .call(AdminServiceGrpc.getListMembersMethod())
+                    .getMembersList();
             Set<String> stalled = new TreeSet<>();
-            details.forEach(member -> stalled.addAll(member.stalledMembers()));
+            members.forEach(member -> stalled.addAll(member.getStatus().getStalledMembersList()));
             ObjectNode json = json(members);
             stalled.forEach(node -> json.withArrayProperty("stalled_members").add(node));
             session.print(json, table(members));
@@ -43,12 +47,12 @@ public final class MembersCliCommand extends CommandGroup {
             TextTable table = new TextTable("NODE", "VOTES", "CLIENTS", "HTTP", "NODES", "RAFT", "LOG INDEX");
             for (Member member : members) {
                 table.row(
-                        member.nodeId(),
-                        member.voter() ? "yes" : "no",
-                        member.grpcAddress().isEmpty() ? "-" : member.grpcAddress(),
-                        member.httpAddress().isEmpty() ? "-" : member.httpAddress(),
-                        member.peerAddress(),
-                        member.raftAddress(),
+                        member.getNodeId(),
+                        member.getVoter() ? "yes" : "no",
+                        member.getGrpcAddress().isEmpty() ? "-" : member.getGrpcAddress(),
+                        member.getHttpAddress().isEmpty() ? "-" : member.getHttpAddress(),
+                        member.getPeerAddress(),
+                        member.getRaftAddress(),
                         MembershipChangeRunner.logIndex(member));
             }
             return table;
@@ -59,13 +63,13 @@ public final class MembersCliCommand extends CommandGroup {
             ArrayNode list = json.putArray("members");
             for (Member member : members) {
                 list.addObject()
-                        .put("id", member.nodeId())
-                        .put("voter", member.voter())
-                        .put("grpc", member.grpcAddress())
-                        .put("http", member.httpAddress())
-                        .put("peer", member.peerAddress())
-                        .put("raft", member.raftAddress())
-                        .put("answers", member.status() != null);
+                        .put("id", member.getNodeId())
+                        .put("voter", member.getVoter())
+                        .put("grpc", member.getGrpcAddress())
+                        .put("http", member.getHttpAddress())
+                        .put("peer", member.getPeerAddress())
+                        .put("raft", member.getRaftAddress())
+                        .put("answers", member.hasStatus());
             }
             return json;
         }
@@ -113,27 +117,31 @@ public final class MembersCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            NewMember member = member();
-            String node = member.nodeId();
-            new MembershipChangeRunner(session).run(node, Goal.VOTES, client -> client.addMember(member));
+            AddMemberRequest member = member();
+            String node = member.getNodeId();
+            new MembershipChangeRunner(session)
+                    .run(node, Goal.VOTES, admin -> admin.callAsync(AdminServiceGrpc.getAddMemberMethod(), member));
             session.print(WriteResultJson.empty().put("member", node), "Added " + node + ": it is now a voter.");
         }
 
-        private NewMember member() {
+        private AddMemberRequest member() {
             String[] parts = nodeAndHost.split("=", 2);
-            if (parts.length == 1) {
-                if (grpc.isEmpty() || peer.isEmpty() || raft.isEmpty()) {
-                    throw new IllegalArgumentException(nodeAndHost + " has no host (expected: " + nodeAndHost
-                            + "=HOST, or --grpc, --peer and --raft)");
-                }
-                return new NewMember(nodeAndHost, grpc, peer, raft, http);
+            if (parts.length == 1 && (grpc.isEmpty() || peer.isEmpty() || raft.isEmpty())) {
+                throw new IllegalArgumentException(nodeAndHost + " has no host (expected: " + nodeAndHost
+                        + "=HOST, or --grpc, --peer and --raft)");
             }
-            return new NewMember(
-                    parts[0],
-                    grpc.isEmpty() ? DefaultPorts.address(parts[1], DefaultPorts.GRPC) : grpc,
-                    peer.isEmpty() ? DefaultPorts.address(parts[1], DefaultPorts.PEER) : peer,
-                    raft.isEmpty() ? DefaultPorts.address(parts[1], DefaultPorts.RAFT) : raft,
-                    http.isEmpty() ? DefaultPorts.address(parts[1], DefaultPorts.HTTP) : http);
+            String host = parts.length == 1 ? null : parts[1];
+            return AddMemberRequest.newBuilder()
+                    .setNodeId(parts[0])
+                    .setGrpcAddress(address(grpc, host, DefaultPorts.GRPC))
+                    .setPeerAddress(address(peer, host, DefaultPorts.PEER))
+                    .setRaftAddress(address(raft, host, DefaultPorts.RAFT))
+                    .setHttpAddress(address(http, host, DefaultPorts.HTTP))
+                    .build();
+        }
+
+        private static String address(String given, @Nullable String host, int defaultPort) {
+            return given.isEmpty() && host != null ? DefaultPorts.address(host, defaultPort) : given;
         }
     }
 
@@ -152,7 +160,12 @@ public final class MembersCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            new MembershipChangeRunner(session).run(node, Goal.REPLACED, client -> client.replaceMember(node));
+            var request = ReplaceMemberRequest.newBuilder().setNodeId(node).build();
+            new MembershipChangeRunner(session)
+                    .run(
+                            node,
+                            Goal.REPLACED,
+                            admin -> admin.callAsync(AdminServiceGrpc.getReplaceMemberMethod(), request));
             session.print(WriteResultJson.empty().put("member", node), "Replaced " + node + ": it is now a voter.");
         }
     }
@@ -171,7 +184,12 @@ public final class MembersCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            new MembershipChangeRunner(session).run(node, Goal.REMOVED, client -> client.removeMember(node));
+            var request = RemoveMemberRequest.newBuilder().setNodeId(node).build();
+            new MembershipChangeRunner(session)
+                    .run(
+                            node,
+                            Goal.REMOVED,
+                            admin -> admin.callAsync(AdminServiceGrpc.getRemoveMemberMethod(), request));
             session.print(WriteResultJson.empty().put("member", node), "Removed " + node + '.');
         }
     }

@@ -2,16 +2,15 @@ package io.serviceregistry.cli.command.cluster;
 
 import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.time.PollingDeadline;
-import io.serviceregistry.client.AnswerHeader;
-import io.serviceregistry.client.AsyncRegistryClient;
-import io.serviceregistry.client.Member;
-import io.serviceregistry.client.Members;
-import io.serviceregistry.client.MembershipRefusedException;
-import io.serviceregistry.client.NodeRole;
-import io.serviceregistry.client.NodeStatus;
+import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.ListMembersResponse;
+import io.serviceregistry.proto.v1.Member;
+import io.serviceregistry.proto.v1.NodeRole;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -61,10 +60,9 @@ final class MembershipChangeRunner {
 
     /** Returns the member's last log index, or a dash if the member did not report its status. */
     static String logIndex(Member member) {
-        NodeStatus status = member.status();
-        return status == null || RejectedMembers.findReason(member).isPresent()
+        return !member.hasStatus() || RejectedMembers.findReason(member).isPresent()
                 ? "-"
-                : Long.toString(status.header().logIndex());
+                : Long.toString(member.getStatus().getHeader().getLogIndex());
     }
 
     /**
@@ -72,14 +70,14 @@ final class MembershipChangeRunner {
      *
      * @throws RegistryException if the change is rejected, if the time limit has passed, or if no leader was seen for the timeout of a call
      */
-    void run(String node, Goal goal, Function<AsyncRegistryClient, CompletableFuture<AnswerHeader>> change) {
+    void run(String node, Goal goal, Function<AdminCalls, CompletableFuture<?>> change) {
         RegistryException indeterminate = null;
         PollingDeadline joining = null;
         Duration deadline = session.options().timeout();
         while (true) {
             // Each attempt needs its own client, because a client has one deadline for all its calls.
             try (RegistryClient client = session.connectWithDeadline(deadline)) {
-                RegistryException failure = await(change.apply(client.async()), client, node);
+                RegistryException failure = await(change.apply(AdminCalls.of(client)), client, node);
                 if (failure == null) {
                     return;
                 }
@@ -90,7 +88,7 @@ final class MembershipChangeRunner {
                 if (indeterminate != null && isDone(client, node, goal)) {
                     return;
                 }
-                boolean mayBeJoining = failure instanceof MembershipRefusedException
+                boolean mayBeJoining = failure.reason() == ErrorReason.MEMBERSHIP_REFUSED
                         && joining != null
                         && joining.remaining().compareTo(MIN_RETRY) >= 0;
                 if (!isRetryable(failure) && !mayBeJoining) {
@@ -108,8 +106,7 @@ final class MembershipChangeRunner {
     }
 
     /** Prints the progress until the call completes. Returns its failure, or null if it succeeded. */
-    private @Nullable RegistryException await(
-            CompletableFuture<AnswerHeader> call, RegistryClient client, String node) {
+    private @Nullable RegistryException await(CompletableFuture<?> call, RegistryClient client, String node) {
         CompletableFuture<?> done = call.handle((response, failure) -> true);
         while (!done.isDone()) {
             CompletableFuture<List<Member>> members = members(client);
@@ -133,7 +130,7 @@ final class MembershipChangeRunner {
     private static boolean isDone(RegistryClient client, String node, Goal goal) {
         List<Member> known = members(client).join();
         Optional<Member> voter = known.stream()
-                .filter(member -> member.nodeId().equals(node) && member.voter())
+                .filter(member -> member.getNodeId().equals(node) && member.getVoter())
                 .findAny();
         return switch (goal) {
             case VOTES -> voter.isPresent();
@@ -141,16 +138,16 @@ final class MembershipChangeRunner {
             // A member with an empty data directory is also listed as a voter until it is removed, but reports no
             // status.
             case REPLACED ->
-                voter.map(Member::status).isPresent()
+                voter.filter(Member::hasStatus).isPresent()
                         && voter.flatMap(RejectedMembers::findReason).isEmpty();
         };
     }
 
     /** Fetches the members. The future completes with an empty list if no node responds. */
     private static CompletableFuture<List<Member>> members(RegistryClient client) {
-        return client.async()
-                .listMembers()
-                .thenApply(Members::members)
+        return AdminCalls.of(client)
+                .callAsync(AdminServiceGrpc.getListMembersMethod())
+                .thenApply(ListMembersResponse::getMembersList)
                 .exceptionally(failure -> List.of())
                 .completeOnTimeout(List.of(), LIST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -160,12 +157,12 @@ final class MembershipChangeRunner {
             return;
         }
         if (members.stream()
-                .map(Member::status)
-                .anyMatch(status -> status != null && status.header().role() == NodeRole.LEADER)) {
+                .map(Member::getStatus)
+                .anyMatch(status -> status.getHeader().getRole() == NodeRole.NODE_ROLE_LEADER)) {
             withoutLeader = newCallDeadline();
         }
         String line = members.stream()
-                .map(member -> member.nodeId() + ' ' + logIndex(member))
+                .map(member -> member.getNodeId() + ' ' + logIndex(member))
                 .collect(Collectors.joining(", ", node + ": log indexes: ", ""));
         if (!line.equals(printed) && !session.isJson()) {
             session.terminal().notice(line);

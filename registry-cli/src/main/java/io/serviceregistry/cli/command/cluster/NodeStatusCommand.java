@@ -9,16 +9,18 @@ import io.serviceregistry.cli.output.json.NodeStatusJson;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.cli.output.text.FederationFormatter;
 import io.serviceregistry.cli.output.text.NodeStatusFormatter;
+import io.serviceregistry.cli.text.EnumNames;
 import io.serviceregistry.client.AccessRefusedException;
-import io.serviceregistry.client.NodeDetails;
-import io.serviceregistry.client.NodeStatus;
-import io.serviceregistry.client.ReadReplica;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.federation.RemoteLinkStatus;
 import io.serviceregistry.client.federation.RemoteLinks;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.internal.ReplicaFeatureLevels;
 import io.serviceregistry.internal.SizeSyntax;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.ReplicaStatus;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -42,8 +44,6 @@ import picocli.CommandLine.Parameters;
                     + " node denies access, and with 4 otherwise."
         })
 public final class NodeStatusCommand extends CliCommand {
-    private static final int FEDERATION_FEATURE_LEVEL = 9;
-
     /** The share of the limit on data above which the output warns, as the alert does. */
     private static final double NEARLY_FULL = 0.8;
 
@@ -56,14 +56,13 @@ public final class NodeStatusCommand extends CliCommand {
     @Override
     protected void execute() {
         List<String> addresses = nodes.isEmpty() ? session.allAddresses() : nodes;
-        Map<String, NodeStatus> statuses = new LinkedHashMap<>();
+        Map<String, StatusResponse> statuses = new LinkedHashMap<>();
         Map<String, String> errors = new LinkedHashMap<>();
         Set<String> denied = new HashSet<>();
-        Set<String> repairing = new HashSet<>();
         List<String> suspensions = new ArrayList<>();
-        List<NodeDetails<NodeStatus>> suspendingExpiry = new ArrayList<>();
+        List<StatusResponse> suspendingExpiry = new ArrayList<>();
         Set<String> stalled = new TreeSet<>();
-        List<NodeDetails<NodeStatus>> limited = new ArrayList<>();
+        List<StatusResponse> limited = new ArrayList<>();
         List<String> holders = new ArrayList<>();
         Set<String> olderReplicas = new TreeSet<>();
         Map<String, List<RemoteLinkStatus>> links = new LinkedHashMap<>();
@@ -71,31 +70,28 @@ public final class NodeStatusCommand extends CliCommand {
                 ? session.credentialsResolver().forDefaultNodes()
                 : session.credentialsResolver().of(nodes);
         try (RegistryClient client = session.connectToEach(addresses, credentials)) {
-            Map<String, CompletableFuture<NodeDetails<NodeStatus>>> requests = new LinkedHashMap<>();
-            addresses.forEach(address -> requests.put(address, client.async().statusDetails(address)));
+            Map<String, CompletableFuture<StatusResponse>> requests = new LinkedHashMap<>();
+            addresses.forEach(address -> requests.put(
+                    address, AdminCalls.of(client).at(address).callAsync(AdminServiceGrpc.getStatusMethod())));
             requests.forEach((address, response) -> {
                 try {
-                    NodeDetails<NodeStatus> details = response.join();
-                    statuses.put(address, details.value());
-                    if (!details.locksSuspendedReason().isEmpty()) {
-                        suspensions.add(details.locksSuspendedReason());
+                    StatusResponse status = response.join();
+                    statuses.put(address, status);
+                    if (!status.getLocksSuspendedReason().isEmpty()) {
+                        suspensions.add(status.getLocksSuspendedReason());
                     }
-                    if (!details.expirySuspendedReason().isEmpty()) {
-                        suspendingExpiry.add(details);
+                    if (!status.getExpirySuspendedReason().isEmpty()) {
+                        suspendingExpiry.add(status);
                     }
-                    stalled.addAll(details.stalledMembers());
-                    NodeStatus status = details.value();
-                    if (!details.isReplica()
-                            && details.holdsFeatureLevel()
-                            && status.featureLevel() < status.supportedFeatureLevel()) {
-                        holders.add(status.header().nodeId());
+                    stalled.addAll(status.getStalledMembersList());
+                    if (!status.getReplica()
+                            && status.getHoldsFeatureLevel()
+                            && status.getFeatureLevel() < status.getSupportedFeatureLevel()) {
+                        holders.add(status.getHeader().getNodeId());
                     }
-                    olderReplicas.addAll(replicasThatHoldTheLevel(details));
-                    if (details.maxDataSizeBytes() > 0) {
-                        limited.add(details);
-                    }
-                    if (details.repairing()) {
-                        repairing.add(address);
+                    olderReplicas.addAll(replicasThatHoldTheLevel(status));
+                    if (status.getMaxDataSizeBytes() > 0) {
+                        limited.add(status);
                     }
                 } catch (CompletionException e) {
                     if (!(e.getCause() instanceof RegistryException failure)) {
@@ -107,39 +103,41 @@ public final class NodeStatusCommand extends CliCommand {
                     errors.put(address, String.valueOf(failure.getMessage()));
                 }
             });
-            links.putAll(links(client, statuses));
+            links.putAll(links(client, statuses.keySet()));
         }
-        ObjectNode json = json(addresses, statuses, repairing, errors, links);
+        ObjectNode json = json(addresses, statuses, errors, links);
         // Only the leader adds why a remote cannot be queried.
         Optional<String> suspension = suspensions.stream().max(Comparator.comparingInt(String::length));
         suspension.ifPresent(reason -> json.put("locks_suspended_reason", reason));
-        for (NodeDetails<NodeStatus> leader : suspendingExpiry) {
-            json.put("expiry_suspended_reason", leader.expirySuspendedReason());
-            leader.expirySuspendedCause().ifPresent(cause -> json.put("expiry_suspended_cause", cause.name()));
+        for (StatusResponse leader : suspendingExpiry) {
+            json.put("expiry_suspended_reason", leader.getExpirySuspendedReason());
+            String cause = EnumNames.upperCase(leader.getExpirySuspendedCause());
+            json.put("expiry_suspended_cause", cause.equals(EnumNames.UNRECOGNIZED) ? "UNKNOWN" : cause);
         }
         stalled.forEach(node -> json.withArrayProperty("stalled_members").add(node));
         holders.forEach(node -> json.withArrayProperty("feature_level_held_by").add(node));
         olderReplicas.forEach(
                 node -> json.withArrayProperty("feature_level_held_by").add(node));
         // Only the voters determine the limit.
-        Optional<NodeDetails<NodeStatus>> smallest = limited.stream()
-                .min(Comparator.comparing(NodeDetails<NodeStatus>::isReplica)
-                        .thenComparingLong(NodeDetails::supportedDataSizeBytes));
-        smallest.ifPresent(node ->
-                json.put("data_size_bytes", node.dataSizeBytes()).put("max_data_size_bytes", node.maxDataSizeBytes()));
+        Optional<StatusResponse> smallest = limited.stream()
+                .min(Comparator.comparing(StatusResponse::getReplica)
+                        .thenComparingLong(StatusResponse::getSupportedDataSizeBytes));
+        smallest.ifPresent(node -> json.put("data_size_bytes", node.getDataSizeBytes())
+                .put("max_data_size_bytes", node.getMaxDataSizeBytes()));
         session.print(json, () -> {
             session.terminal().print(NodeStatusFormatter.table(addresses, statuses, denied));
             FederationFormatter.summary(links.values()).ifPresent(session.terminal()::print);
             suspension.ifPresent(reason -> session.terminal().print("Locks are suspended: " + reason));
-            suspendingExpiry.forEach(
-                    leader -> session.terminal().print("Lease expiry is suspended: " + leader.expirySuspendedReason()));
+            suspendingExpiry.forEach(leader ->
+                    session.terminal().print("Lease expiry is suspended: " + leader.getExpirySuspendedReason()));
             NodeStatusFormatter.describeStalled(stalled).ifPresent(session.terminal()::print);
-            smallest.filter(node -> node.dataSizeBytes() > NEARLY_FULL * node.maxDataSizeBytes())
+            smallest.filter(node -> node.getDataSizeBytes() > NEARLY_FULL * node.getMaxDataSizeBytes())
                     .ifPresent(node -> session.terminal().print(describeNearlyFull(node)));
             if (!holders.isEmpty()) {
                 session.terminal()
                         .print("The feature level is held by " + String.join(", ", holders)
-                                + ". You can roll back until you run: " + session.suggest("upgrade finalize"));
+                                + ". You can roll back until all members have run for a day, or until you run: "
+                                + session.suggest("upgrade finalize"));
             }
             if (!olderReplicas.isEmpty()) {
                 session.terminal()
@@ -149,47 +147,43 @@ public final class NodeStatusCommand extends CliCommand {
             errors.forEach((address, error) -> session.terminal().notice(address + ": " + error));
         });
 
-        boolean allReady = errors.isEmpty() && statuses.values().stream().allMatch(NodeStatus::ready);
+        boolean allReady = errors.isEmpty() && statuses.values().stream().allMatch(StatusResponse::getReady);
         CliExitCode readiness = allReady ? CliExitCode.OK : CliExitCode.UNAVAILABLE;
         exitWith((denied.isEmpty() ? readiness : CliExitCode.REFUSED).number());
     }
 
-    private static List<String> replicasThatHoldTheLevel(NodeDetails<NodeStatus> voter) {
-        int supported = voter.value().supportedFeatureLevel();
-        if (voter.value().featureLevel() >= supported) {
+    private static List<String> replicasThatHoldTheLevel(StatusResponse voter) {
+        int supported = voter.getSupportedFeatureLevel();
+        if (voter.getFeatureLevel() >= supported) {
             return List.of();
         }
-        return voter.replicas().stream()
-                .filter(replica -> ReplicaFeatureLevels.of(replica.version()).orElse(supported)
-                        <= voter.value().featureLevel())
-                .map(ReadReplica::nodeId)
+        return voter.getReplicasList().stream()
+                .filter(replica ->
+                        ReplicaFeatureLevels.of(replica.getVersion()).orElse(supported) <= voter.getFeatureLevel())
+                .map(ReplicaStatus::getNodeId)
                 .toList();
     }
 
-    private String describeNearlyFull(NodeDetails<NodeStatus> smallest) {
-        return "The data takes " + SizeSyntax.describe(smallest.dataSizeBytes()) + " of its limit of "
-                + SizeSyntax.describe(smallest.maxDataSizeBytes())
-                + (smallest.isReplica()
+    private String describeNearlyFull(StatusResponse smallest) {
+        return "The data takes " + SizeSyntax.describe(smallest.getDataSizeBytes()) + " of its limit of "
+                + SizeSyntax.describe(smallest.getMaxDataSizeBytes())
+                + (smallest.getReplica()
                         ? ""
-                        : ". " + smallest.value().header().nodeId() + " allows "
-                                + SizeSyntax.describe(smallest.supportedDataSizeBytes()))
+                        : ". " + smallest.getHeader().getNodeId() + " allows "
+                                + SizeSyntax.describe(smallest.getSupportedDataSizeBytes()))
                 + ". To see the largest users, run: "
                 + session.suggest("quota list");
     }
 
-    /** Returns the federation links of each node that has any. Omits a node that predates federation, or that denies the request. */
-    private static Map<String, List<RemoteLinkStatus>> links(RegistryClient client, Map<String, NodeStatus> statuses) {
+    /** Returns the federation links of each node that has any. Omits a node that fails or denies the request. */
+    private static Map<String, List<RemoteLinkStatus>> links(RegistryClient client, Set<String> addresses) {
         Map<String, CompletableFuture<List<RemoteLinkStatus>>> requests = new LinkedHashMap<>();
-        statuses.forEach((address, status) -> {
-            if (status.featureLevel() >= FEDERATION_FEATURE_LEVEL) {
-                requests.put(
-                        address,
-                        client.async()
-                                .listRemotes(address)
-                                .thenApply(RemoteLinks::remotes)
-                                .exceptionally(failure -> List.of()));
-            }
-        });
+        addresses.forEach(address -> requests.put(
+                address,
+                client.async()
+                        .listRemotes(address)
+                        .thenApply(RemoteLinks::remotes)
+                        .exceptionally(failure -> List.of())));
         Map<String, List<RemoteLinkStatus>> links = new LinkedHashMap<>();
         requests.forEach((address, response) -> links.put(address, response.join()));
         links.values().removeIf(List::isEmpty);
@@ -198,17 +192,16 @@ public final class NodeStatusCommand extends CliCommand {
 
     private static ObjectNode json(
             List<String> addresses,
-            Map<String, NodeStatus> statuses,
-            Set<String> repairing,
+            Map<String, StatusResponse> statuses,
             Map<String, String> errors,
             Map<String, List<RemoteLinkStatus>> links) {
         ObjectNode json = WriteResultJson.empty();
         ArrayNode list = json.putArray("nodes");
         for (String address : addresses) {
-            NodeStatus response = statuses.get(address);
+            StatusResponse response = statuses.get(address);
             ObjectNode node = response == null
                     ? NodeStatusJson.unreachable(address, errors.getOrDefault(address, ""))
-                    : NodeStatusJson.of(address, response, repairing.contains(address));
+                    : NodeStatusJson.of(address, response);
             links.getOrDefault(address, List.of())
                     .forEach(remote ->
                             node.withArrayProperty("remotes").add(remote.link().name()));

@@ -9,9 +9,11 @@ import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.time.PollingDeadline;
 import io.serviceregistry.client.AccessRefusedException;
-import io.serviceregistry.client.Member;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.Member;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,8 +46,8 @@ final class PublishedCluster {
             CliInvocationContext session, ComposeProject compose, List<ComposeNode> nodes, Duration startTimeout) {
         PublishedCluster cluster = new PublishedCluster(session, compose, nodes);
         PollingDeadline deadline = PollingDeadline.of(session.clock(), startTimeout, Duration.ofSeconds(1));
-        cluster.add(
-                cluster.awaitMembers(deadline).stream().collect(Collectors.toMap(Member::nodeId, Member::grpcAddress)));
+        cluster.add(cluster.awaitMembers(deadline).stream()
+                .collect(Collectors.toMap(Member::getNodeId, Member::getGrpcAddress)));
         if (nodes.stream().anyMatch(ComposeNode::isReadReplica)) {
             cluster.addReadReplicas(deadline);
         }
@@ -82,7 +84,9 @@ final class PublishedCluster {
         do {
             for (int port : compose.publishedPorts(first)) {
                 try (RegistryClient client = connect(List.of(compose.publishedAddress(first, port)))) {
-                    return client.listMembers().members();
+                    return AdminCalls.of(client)
+                            .call(AdminServiceGrpc.getListMembersMethod())
+                            .getMembersList();
                 } catch (AccessRefusedException e) {
                     throw new ComposeException(first.id() + " denied access: " + e.getMessage());
                 } catch (RegistryException e) {

@@ -2,7 +2,9 @@ package io.serviceregistry.cli.command.cluster;
 
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.output.json.WriteResultJson;
-import io.serviceregistry.client.AnswerHeader;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.TransferLeadershipRequest;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -15,11 +17,20 @@ public final class TransferLeadershipCommand extends CliCommand {
             arity = "0..1",
             paramLabel = "NODE",
             description = "Id of the new leader. Default: any other node.")
-    private String node = "";
+    private @Nullable String node;
 
     @Override
     protected void execute() {
-        AnswerHeader header = session.client().transferLeadership(node);
-        session.print(WriteResultJson.empty().put("leader", header.leaderId()), "Leader: " + header.leaderId());
+        if (node != null && node.isBlank()) {
+            throw new IllegalArgumentException("NODE: empty (expected: the id of a node; omit it for any other node)");
+        }
+        var request = TransferLeadershipRequest.newBuilder()
+                .setNodeId(node == null ? "" : node)
+                .build();
+        String leader = session.admin()
+                .call(AdminServiceGrpc.getTransferLeadershipMethod(), request)
+                .getHeader()
+                .getLeaderId();
+        session.print(WriteResultJson.empty().put("leader", leader), "Leader: " + leader);
     }
 }

@@ -3,6 +3,7 @@ package io.serviceregistry.cli.command.cluster;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.output.json.WriteResultJson;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import picocli.CommandLine.Command;
 
 /** The {@code upgrade} commands. */
@@ -11,14 +12,16 @@ public final class UpgradeCliCommand extends CommandGroup {
     @Command(
             name = "finalize",
             description = {
-                "Raise the feature level that upgrade.auto-finalize: false holds.",
-                "Enables the features of the new version. Afterwards, no node can be rolled back.",
+                "Finalize an upgrade before it does so by itself after a day.",
+                "Takes a backup, and enables the features of the new version. Afterwards, no node can be rolled back.",
                 "Every member must be running the new version."
             })
     public static final class Finalize extends CliCommand {
         @Override
         protected void execute() {
-            int level = session.client().finalizeUpgrade();
+            int level = session.admin()
+                    .call(AdminServiceGrpc.getFinalizeUpgradeMethod())
+                    .getFeatureLevel();
             session.print(
                     WriteResultJson.empty().put("feature_level", level),
                     "The upgrade is finalized: the cluster is at feature level " + level);

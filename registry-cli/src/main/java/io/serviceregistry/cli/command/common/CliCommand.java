@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Spec;
@@ -37,13 +38,35 @@ public abstract class CliCommand implements Callable<Integer> {
         exitCode = CliExitCode.OK.number();
         try {
             rejectEmptyLists();
+            selectNamespace();
             execute();
             return exitCode;
         } finally {
             session.closeClient();
             session.logins().stopRenewing();
             session.terminal().flush();
+            session.deleteTemporaryFiles();
         }
+    }
+
+    /** Rejects a blank namespace, which the API would take for "default", and applies {@code REGISTRY_NAMESPACE} in place of {@code -n}. */
+    private void selectNamespace() {
+        CommandSpec spec = Objects.requireNonNull(command);
+        for (ArgSpec argument : spec.args()) {
+            if (argument.paramLabel().equals("NAMESPACE")
+                    && argument.originalStringValues().stream().anyMatch(String::isBlank)) {
+                String name = argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
+                throw new IllegalArgumentException(name + ": empty (expected: a name, such as default)");
+            }
+        }
+        OptionSpec option = spec.findOption("--namespace");
+        if (option == null || option.isMultiValue()) {
+            return;
+        }
+        if (option.originalStringValues().isEmpty()) {
+            session.namespaceVariable().ifPresent(option::setValue);
+        }
+        ServiceArguments.qualify(spec, option);
     }
 
     /** Rejects a list such as {@code "$A,$B"} with unset variables. Picocli reads it like an absent option, which often selects everything. */

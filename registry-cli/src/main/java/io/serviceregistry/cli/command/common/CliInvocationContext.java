@@ -14,11 +14,16 @@ import io.serviceregistry.cli.output.Terminal;
 import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.time.CliClock;
+import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.internal.ConsumerHeader;
 import io.serviceregistry.internal.ShellQuoting;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -30,6 +35,7 @@ public final class CliInvocationContext {
     private final ProcessContext context;
     private final CredentialsResolver credentialsResolver;
     private final LoginResolver logins = new LoginResolver(this);
+    private final List<Path> temporaryFiles = new ArrayList<>();
     private @Nullable RegistryClient client;
 
     /** Creates a session. The options need not be parsed yet, because they are only read when a command runs. */
@@ -143,6 +149,16 @@ public final class CliInvocationContext {
         return context.variable(name);
     }
 
+    /** Returns {@code REGISTRY_NAMESPACE}, or empty if it is unset. Throws if it is blank, because another namespace than "default" was meant. */
+    public Optional<String> namespaceVariable() {
+        String namespace = context.environment().get("REGISTRY_NAMESPACE");
+        if (namespace != null && namespace.isBlank()) {
+            throw new IllegalArgumentException(
+                    "REGISTRY_NAMESPACE: empty (expected: a name, such as default, or no such variable)");
+        }
+        return Optional.ofNullable(namespace);
+    }
+
     /** Returns the user's {@code LC_ALL}, or empty if it is not set. */
     public Optional<String> locale() {
         return context.variable("LC_ALL");
@@ -184,9 +200,28 @@ public final class CliInvocationContext {
         return client;
     }
 
+    /** Returns the administrative API of {@link #client()}. */
+    public AdminCalls admin() {
+        return AdminCalls.of(client());
+    }
+
     /** Creates a client like {@link #client()}, except that it is listed as a consumer of the services that it reads. */
     public RegistryClient connectAsConsumer() {
         return connect(addressesForOneCall());
+    }
+
+    /** Creates a file that only the user can read, and that is deleted when the command finishes or is interrupted. */
+    Path temporaryFile() throws IOException {
+        Path file = Files.createTempFile("registryctl-", null);
+        file.toFile().deleteOnExit();
+        temporaryFiles.add(file);
+        return file;
+    }
+
+    void deleteTemporaryFiles() throws IOException {
+        for (Path file : temporaryFiles) {
+            Files.deleteIfExists(file);
+        }
     }
 
     void closeClient() {
@@ -275,6 +310,7 @@ public final class CliInvocationContext {
         return credentials.applyTo(RegistryClient.builder()
                 .name("registryctl")
                 .reportedService(reportedService())
+                .namespace(InstanceKey.DEFAULT_NAMESPACE)
                 .addresses(addresses)
                 .callDeadline(options.timeout()));
     }

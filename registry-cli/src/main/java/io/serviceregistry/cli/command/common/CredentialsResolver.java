@@ -197,7 +197,7 @@ public final class CredentialsResolver {
         if (name.isBlank()) {
             throw new IllegalArgumentException(option + ": '' (expected: a file)");
         }
-        return context.workingDirectory().resolve(name);
+        return context.workingDirectory().resolve(FileArgument.path(name));
     }
 
     private static byte[] bytes(Path file) {

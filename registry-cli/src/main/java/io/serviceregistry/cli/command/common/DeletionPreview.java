@@ -8,8 +8,10 @@ import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.RegistryException;
-import io.serviceregistry.client.Rule;
 import io.serviceregistry.client.UnavailableException;
+import io.serviceregistry.client.internal.admin.Rules;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.Rule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -35,7 +37,7 @@ public record DeletionPreview(String noun, @Nullable List<String> names) {
     public static DeletionPreview read(
             CliInvocationContext session, boolean dryRun, String noun, Rule needed, Supplier<Stream<String>> names) {
         try {
-            if (new OwnPermissions(session.client().whoAmI()).allows(needed)) {
+            if (new OwnPermissions(session.admin().call(AccessServiceGrpc.getWhoAmIMethod())).allows(needed)) {
                 return new DeletionPreview(noun, names.get().toList());
             }
         } catch (RegistryException e) {
@@ -45,7 +47,8 @@ public record DeletionPreview(String noun, @Nullable List<String> names) {
             }
         }
         if (dryRun) {
-            throw new CliException(CliExitCode.REFUSED, "PERMISSION_DENIED", "--dry-run needs the rule " + needed);
+            throw new CliException(
+                    CliExitCode.REFUSED, "PERMISSION_DENIED", "--dry-run needs the rule " + Rules.format(needed));
         }
         return new DeletionPreview(noun, null);
     }

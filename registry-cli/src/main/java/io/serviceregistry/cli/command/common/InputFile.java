@@ -4,6 +4,7 @@ import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -18,9 +19,22 @@ public final class InputFile {
 
     private InputFile() {}
 
+    /** Returns the file itself, or for a stream a private copy, which can be read repeatedly and is deleted when the command ends. */
+    public static Path seekable(CliInvocationContext session, Path file) throws IOException {
+        if (!FileArgument.isStream(file)) {
+            return file;
+        }
+        Path copy = session.temporaryFile();
+        try (OutputStream out = Files.newOutputStream(copy)) {
+            long unused = read(file.toString(), in -> in.transferTo(out));
+        }
+        return copy;
+    }
+
     /** Returns the result of the reader, or fails with a usage error if the file cannot be read. */
     public static <T> T read(String name, Reader<T> reader) {
-        try (InputStream in = name.equals("-") ? System.in : Files.newInputStream(Path.of(name))) {
+        try (InputStream in =
+                FileArgument.isStandardInput(Path.of(name)) ? System.in : Files.newInputStream(Path.of(name))) {
             return reader.read(in);
         } catch (IOException e) {
             String cause = e instanceof NoSuchFileException

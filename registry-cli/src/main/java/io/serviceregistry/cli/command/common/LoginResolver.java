@@ -11,8 +11,11 @@ import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.text.SecretRedactor;
 import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.RegistryClient;
-import io.serviceregistry.client.SignOnSettings;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.internal.ShellQuoting;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.DescribeSignOnResponse;
+import io.serviceregistry.proto.v1.ResponseHeader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -112,7 +115,7 @@ public final class LoginResolver {
                     + (target.trust().isEmpty() ? " without --ca" : " --ca " + target.trust()));
             return Selection.NONE;
         }
-        List<SignOnSettings> nodes =
+        List<ResponseHeader> nodes =
                 identify(addresses, tls, node -> !loginsTo(node, candidates).isEmpty());
         if (nodes.isEmpty()) {
             return new Selection(candidates, false);
@@ -126,26 +129,27 @@ public final class LoginResolver {
         return new Selection(matches, true);
     }
 
-    private static List<StoredLogin> loginsTo(SignOnSettings node, List<StoredLogin> logins) {
+    private static List<StoredLogin> loginsTo(ResponseHeader node, List<StoredLogin> logins) {
         return logins.stream()
-                .filter(each -> each.login().target().isCluster(node.header().clusterId(), node.foundingId()))
+                .filter(each -> each.login().target().isCluster(node.getClusterId(), node.getFoundingId()))
                 .toList();
     }
 
     /** Queries all addresses at once. Returns the responses that identify a cluster, up to the first one that {@code isWanted} accepts. */
-    private List<SignOnSettings> identify(
-            List<String> addresses, @Nullable ClientTls tls, Predicate<SignOnSettings> isWanted) {
-        List<SignOnSettings> nodes = new ArrayList<>();
+    private List<ResponseHeader> identify(
+            List<String> addresses, @Nullable ClientTls tls, Predicate<ResponseHeader> isWanted) {
+        List<ResponseHeader> nodes = new ArrayList<>();
         try (RegistryClient anonymous = session.connect(addresses, new CliCredentials(tls, null, null))) {
-            BlockingQueue<Optional<SignOnSettings>> responses = new ArrayBlockingQueue<>(addresses.size());
+            BlockingQueue<Optional<ResponseHeader>> responses = new ArrayBlockingQueue<>(addresses.size());
             for (String address : addresses) {
-                var unused = anonymous
-                        .async()
-                        .describeSignOn(address)
+                var unused = AdminCalls.of(anonymous)
+                        .at(address)
+                        .callAsync(AccessServiceGrpc.getDescribeSignOnMethod())
+                        .thenApply(DescribeSignOnResponse::getHeader)
                         .whenComplete((node, failure) -> responses.add(Optional.ofNullable(node)));
             }
             for (int i = 0; i < addresses.size() && nodes.stream().noneMatch(isWanted); i++) {
-                responses.take().filter(node -> node.foundingId() != 0).ifPresent(nodes::add);
+                responses.take().filter(node -> node.getFoundingId() != 0).ifPresent(nodes::add);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -2,8 +2,10 @@ package io.serviceregistry.cli.command.common;
 
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.client.ErrorReason;
+import io.serviceregistry.client.InstanceWatch;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.WatchState;
+import io.serviceregistry.internal.ServiceName;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Objects;
@@ -38,6 +40,27 @@ public final class WatchStatusMessages {
 
     public WatchStatusMessages(CliClock clock) {
         this.clock = clock;
+    }
+
+    /** Throws the registry's error if it has rejected a watch, or has denied the last attempt to open it. */
+    public static void throwIfRejected(WatchState state) {
+        if (state instanceof WatchState.Rejected rejected) {
+            throw rejected.cause();
+        }
+        if (state.refusal().isPresent()) {
+            throw state.refusal().get();
+        }
+    }
+
+    /** Prints a notice for each missing service of a watch that exists in another namespace. */
+    public static void noticeMissing(CliInvocationContext session, InstanceWatch watch) {
+        for (String service : watch.query().services()) {
+            String hint = ServiceName.elsewhere(service, watch.otherNamespaces(service));
+            if (!hint.isEmpty()) {
+                session.terminal()
+                        .notice("registryctl: " + watch.query().namespace() + '/' + service + " does not exist" + hint);
+            }
+        }
     }
 
     /** Returns the message to print for a new watch state, or empty if there is nothing new to report. */

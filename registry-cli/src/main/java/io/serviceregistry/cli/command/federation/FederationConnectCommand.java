@@ -9,16 +9,15 @@ import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.cli.output.text.FederationFormatter;
-import io.serviceregistry.cli.text.UserTextFileReader;
 import io.serviceregistry.cli.time.PollingDeadline;
-import io.serviceregistry.client.Member;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.federation.RemoteLink;
 import io.serviceregistry.client.federation.RemoteLinkStatus;
 import io.serviceregistry.client.federation.RemoteLinks;
+import io.serviceregistry.internal.file.TextFileReader;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -110,10 +109,8 @@ public final class FederationConnectCommand extends CliCommand {
      * of the settings would undo an earlier command.
      */
     private RemoteLinks currentLinks() {
-        long applied = session.client().listMembers().members().stream()
-                .map(Member::status)
-                .filter(Objects::nonNull)
-                .mapToLong(status -> status.header().logIndex())
+        long applied = session.admin().call(AdminServiceGrpc.getListMembersMethod()).getMembersList().stream()
+                .mapToLong(member -> member.getStatus().getHeader().getLogIndex())
                 .max()
                 .orElse(0);
         PollingDeadline deadline = deadline();
@@ -169,7 +166,7 @@ public final class FederationConnectCommand extends CliCommand {
     }
 
     private static FederationInvitation read(String file) {
-        String text = InputFile.read(file, UserTextFileReader::read);
+        String text = InputFile.read(file, TextFileReader::read);
         try {
             return FederationInvitation.parse(text);
         } catch (IllegalArgumentException e) {

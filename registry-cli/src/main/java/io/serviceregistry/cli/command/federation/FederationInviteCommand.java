@@ -1,40 +1,43 @@
 package io.serviceregistry.cli.command.federation;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.apply.OwnPermissions;
 import io.serviceregistry.cli.certs.CaBundle;
-import io.serviceregistry.cli.command.common.AtomicOutputFile;
 import io.serviceregistry.cli.command.common.CliCommand;
-import io.serviceregistry.cli.command.common.PagedListing;
+import io.serviceregistry.cli.command.common.FileArgument;
+import io.serviceregistry.cli.command.common.GrantListing;
+import io.serviceregistry.cli.command.common.OutputFile;
+import io.serviceregistry.cli.command.option.OverlapOption;
 import io.serviceregistry.cli.federation.FederationInvitation;
 import io.serviceregistry.cli.federation.InvitationTokens;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
-import io.serviceregistry.cli.output.HumanDuration;
 import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.cli.text.GrpcAddress;
-import io.serviceregistry.client.AccessMode;
 import io.serviceregistry.client.ClientTls;
-import io.serviceregistry.client.Grant;
-import io.serviceregistry.client.GrantNotFoundException;
-import io.serviceregistry.client.GrantPage;
-import io.serviceregistry.client.GrantRequest;
-import io.serviceregistry.client.Identity;
-import io.serviceregistry.client.Member;
 import io.serviceregistry.client.ReadOptions;
-import io.serviceregistry.client.Rule;
-import io.serviceregistry.client.Token;
-import io.serviceregistry.client.Verb;
+import io.serviceregistry.client.internal.admin.Rules;
+import io.serviceregistry.client.internal.admin.Token;
+import io.serviceregistry.proto.v1.AccessMode;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.Grant;
+import io.serviceregistry.proto.v1.Member;
+import io.serviceregistry.proto.v1.Rule;
+import io.serviceregistry.proto.v1.SetGrantRequest;
+import io.serviceregistry.proto.v1.Verb;
+import io.serviceregistry.proto.v1.WhoAmIResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -83,15 +86,13 @@ public final class FederationInviteCommand extends CliCommand {
                     "gRPC addresses at which the invited cluster reaches this one. Default: those of the members.")
     private List<String> advertised = List.of();
 
-    @Option(
-            names = "--overlap",
-            paramLabel = "DURATION",
-            description = "Time for which the tokens of earlier invitations for NAME stay valid. Default: 24h.")
-    private Duration overlap = Duration.ofHours(24);
+    @Mixin
+    private OverlapOption overlap = new OverlapOption();
 
     @Option(
             names = "--out",
             paramLabel = "FILE",
+            converter = FileArgument.OrStream.class,
             description = "Write the invitation to this file, readable only by you, instead of printing it.")
     private @Nullable Path file;
 
@@ -110,8 +111,8 @@ public final class FederationInviteCommand extends CliCommand {
         if (namespaces.isEmpty()) {
             throw new IllegalArgumentException("--namespace: none (expected: at least one)");
         }
-        Identity caller = session.client().whoAmI();
-        boolean open = caller.mode() == AccessMode.OPEN;
+        WhoAmIResponse caller = session.admin().call(AccessServiceGrpc.getWhoAmIMethod());
+        boolean open = caller.getMode() == AccessMode.ACCESS_MODE_OPEN;
         if (open && !services.isEmpty()) {
             throw new IllegalArgumentException("--service has no effect, because this cluster lets every caller"
                     + " discover every service: enforce access control with 'access close', or omit the option");
@@ -125,7 +126,7 @@ public final class FederationInviteCommand extends CliCommand {
                     + " REGISTRY_CA");
         }
         // An open cluster issues a token too, so that the link survives 'access close'.
-        if (!open || (protectsToken && isAdmin(caller))) {
+        if (!open || (protectsToken && new OwnPermissions(caller).isAdmin())) {
             inviteWithToken(invitation);
             return;
         }
@@ -134,64 +135,55 @@ public final class FederationInviteCommand extends CliCommand {
                 + " enforce access control. A token requires " + (protectsToken ? "the admin permission." : "TLS."));
     }
 
-    private static boolean isAdmin(Identity caller) {
-        return caller.rules().stream().anyMatch(rule -> rule.verbs().contains(Verb.ADMIN));
-    }
-
     private void inviteWithToken(FederationInvitation invitation) {
-        PagedListing<Grant> grants = PagedListing.fetchAll(
-                page -> session.client().listGrants(page, ReadOptions.linearizable()),
-                GrantPage::grants,
-                GrantPage::nextPageToken,
-                GrantPage::header);
-        InvitationTokens tokens = new InvitationTokens(name, grants.items());
-        Token token = tokens.generate();
-        GrantRequest grant = GrantRequest.of(token, rules()).withNote("federation link of " + name);
+        List<Grant> existing = InvitationTokens.of(
+                name,
+                GrantListing.fetchAll(session.admin(), ReadOptions.linearizable())
+                        .items());
+        Token token = InvitationTokens.generate(name, existing);
+        SetGrantRequest.Builder grant = token.grant(rules()).setNote("federation link of " + name);
         deliver(invitation.withToken(token.text()), token.who(), () -> {
-            var unused = session.client().setGrant(grant);
-        });
-        session.noticeUnlessJson("Created " + token.who() + ", which may only discover the exported services.");
-        // Only now, so that a failure above leaves the running link untouched.
-        for (GrantRequest earlier : tokens.expireAfter(overlap, grants.header().registryTimeMillis())) {
-            if (overlap.isZero()) {
-                revoke(earlier.who());
-                continue;
+            // The rules come first, so that invalid ones leave the secret of the running link valid.
+            session.admin()
+                    .call(
+                            AccessServiceGrpc.getSetGrantMethod(),
+                            (existing.isEmpty() ? grant : grant.clearTokenHash()).build());
+            if (!existing.isEmpty()) {
+                session.admin()
+                        .call(
+                                AccessServiceGrpc.getRotateTokenMethod(),
+                                overlap.request(token).setExpiresAfterMillis(0).build());
             }
-            var unused = session.client().setGrant(earlier);
-            session.noticeUnlessJson("The earlier " + earlier.who() + " expires in " + HumanDuration.format(overlap)
-                    + ": run 'federation connect' with the new invitation.");
-        }
-    }
-
-    /** Revokes a token at once. An expiry would take effect only at the leader's next tick, after this command has returned. */
-    private void revoke(String who) {
-        try {
-            var unused = session.client().revokeGrant(who);
-        } catch (GrantNotFoundException expired) {
-            return;
-        }
-        session.noticeUnlessJson("Revoked the earlier " + who + ": run 'federation connect' with the new invitation.");
+        });
+        session.noticeUnlessJson(
+                existing.isEmpty()
+                        ? "Created " + token.who() + ", which may only discover the exported services."
+                        : overlap.describe(token) + " Run 'federation connect' with the new invitation.");
+        existing.stream()
+                .skip(1)
+                .forEach(older -> session.noticeUnlessJson(
+                        "Warning: the earlier " + older.getWho() + " stays valid until it expires, or you revoke it."));
     }
 
     private List<Rule> rules() {
         List<String> patterns = services.isEmpty() ? List.of("*") : services;
         return namespaces.stream()
                 .flatMap(namespace ->
-                        patterns.stream().map(service -> new Rule(Set.of(Verb.DISCOVER), namespace, service)))
+                        patterns.stream().map(service -> Rules.of(Set.of(Verb.VERB_DISCOVER), namespace, service)))
                 .distinct()
                 .toList();
     }
 
     /** Returns the addresses of the members. A read replica does not reveal them, so the invited cluster then uses the replicas too. */
     private List<String> defaultAddresses() {
-        List<String> members = session.client().listMembers().members().stream()
-                .map(Member::grpcAddress)
+        List<String> members = session.admin().call(AdminServiceGrpc.getListMembersMethod()).getMembersList().stream()
+                .map(Member::getGrpcAddress)
                 .toList();
         return members.contains("") ? session.allAddresses() : members;
     }
 
     /** Returns the invitation without a token. */
-    private FederationInvitation invitation(Identity caller) {
+    private FederationInvitation invitation(WhoAmIResponse caller) {
         List<String> addresses = advertised.isEmpty()
                 ? defaultAddresses()
                 : advertised.stream()
@@ -202,7 +194,7 @@ public final class FederationInviteCommand extends CliCommand {
                 tls == null ? CaBundle.EMPTY : tls.roots().map(CaBundle::read).orElse(CaBundle.EMPTY);
         LinkWarnings.ifLoopback(session, addresses);
         return new FederationInvitation(
-                caller.header().clusterId(),
+                caller.getHeader().getClusterId(),
                 addresses,
                 tls != null,
                 ca,
@@ -215,13 +207,13 @@ public final class FederationInviteCommand extends CliCommand {
         ObjectNode content = invitation.json();
         String text = (session.isJson() ? TerminalEscaper.json(content) : content.toPrettyString()) + '\n';
         Path target = file;
-        if (target == null || target.toString().equals("-")) {
+        if (target == null || FileArgument.isStandardOutput(target)) {
             activate.run();
             session.terminal().write(text.getBytes(StandardCharsets.UTF_8));
             return;
         }
         try {
-            AtomicOutputFile.at(target, force).write(temporary -> {
+            OutputFile.at(session, target, force).write(temporary -> {
                 Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
                 activate.run();
                 return temporary;

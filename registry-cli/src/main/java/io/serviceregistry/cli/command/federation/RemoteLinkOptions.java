@@ -1,11 +1,11 @@
 package io.serviceregistry.cli.command.federation;
 
 import io.serviceregistry.cli.certs.CaBundle;
+import io.serviceregistry.cli.command.common.FileArgument;
 import io.serviceregistry.cli.command.common.InputFile;
-import io.serviceregistry.cli.text.UserTextFileReader;
 import io.serviceregistry.client.federation.RemoteLink;
 import io.serviceregistry.internal.TokenExtractor;
-import java.nio.file.Path;
+import io.serviceregistry.internal.file.TextFileReader;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -118,11 +118,11 @@ final class RemoteLinkOptions {
         if (plaintext || "system".equals(ca)) {
             return "";
         }
-        return ca == null ? link.caPem() : CaBundle.read(Path.of(ca)).pem();
+        return ca == null ? link.caPem() : CaBundle.read(FileArgument.path(ca)).pem();
     }
 
     private static String readToken(String file) {
-        return TokenExtractor.findIn(InputFile.read(file, UserTextFileReader::read))
+        return TokenExtractor.findIn(InputFile.read(file, TextFileReader::read))
                 .orElseThrow(
                         () -> new IllegalArgumentException("--remote-token-file does not contain exactly one token"));
     }

@@ -6,9 +6,14 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.serviceregistry.cli.time.CliClock;
 import java.io.BufferedReader;
 import java.io.FileOutputStream;
-import java.io.FileReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -52,15 +57,19 @@ final class ShellJobLauncher implements JobLauncher {
     ShellJobLauncher(String description, CliClock clock) throws IOException {
         String[] parts = description.split(",", -1);
         this.launcherPid = Long.parseLong(parts[0]);
-        this.events = new BufferedReader(new FileReader("/proc/self/fd/" + parts[1], UTF_8));
+        // A channel is interruptible. Channels.newReader would block until its buffer is full.
+        FileChannel pipe = FileChannel.open(Path.of("/proc/self/fd", parts[1]));
+        this.events = new BufferedReader(new InputStreamReader(Channels.newInputStream(pipe), UTF_8));
         this.requests = new FileOutputStream("/proc/self/fd/" + parts[2]);
         this.clock = clock;
     }
 
     @Override
     public void listen(Listener listener) {
-        threads.newThread(() -> events.lines().forEach(line -> onEvent(line, listener)))
-                .start();
+        Thread reader = threads.newThread(() -> readEvents(listener));
+        // An exiting JVM waits 300 ms for a thread that is blocked in a system call.
+        Runtime.getRuntime().addShutdownHook(threads.newThread(reader::interrupt));
+        reader.start();
         dispatcher.execute(() -> watchLauncher(listener));
     }
 
@@ -81,6 +90,18 @@ final class ShellJobLauncher implements JobLauncher {
         return new StartedJob(started, exitCode);
     }
 
+    private void readEvents(Listener listener) {
+        try {
+            for (String line = events.readLine(); line != null; line = events.readLine()) {
+                onEvent(line, listener);
+            }
+        } catch (ClosedByInterruptException e) {
+            // The JVM is exiting.
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private void onEvent(String line, Listener listener) {
         String[] words = line.split(" ", 2);
         switch (words[0]) {
@@ -98,8 +119,7 @@ final class ShellJobLauncher implements JobLauncher {
             }
             case "exited" -> {
                 pid.complete(NO_PID);
-                // A signal that has ended the job is reported first.
-                afterSettling(() -> exitCode.complete(Integer.parseInt(words[1])));
+                dispatcher.execute(() -> reportExit(Integer.parseInt(words[1])));
             }
             default -> throw new IllegalStateException("unknown event of the launcher: " + line);
         }
@@ -109,16 +129,30 @@ final class ShellJobLauncher implements JobLauncher {
         var unused = dispatcher.schedule(action, SETTLE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void dispatch(JobSignal signal, Listener listener) {
-        long nowNanos = clock.monotonicNanos();
+    /** Reports the exit of the job after any signal that has caused it. The witness receives such a signal together with the job. */
+    private void reportExit(int code) {
+        if (code == 0 && syncWitness(SETTLE_MILLIS) && witnessedNanos.isEmpty() && pending.isEmpty()) {
+            exitCode.complete(code);
+        } else {
+            afterSettling(() -> exitCode.complete(code));
+        }
+    }
+
+    /** Waits until the witness has reported all signals so far. Returns false if it does not respond in time. */
+    private boolean syncWitness(long timeoutMillis) {
         synced = new CompletableFuture<>();
         try {
             send("sync");
-            synced.completeOnTimeout(false, MAX_REPORT_GAP.toMillis(), TimeUnit.MILLISECONDS)
+            return synced.completeOnTimeout(false, timeoutMillis, TimeUnit.MILLISECONDS)
                     .join();
         } catch (IOException e) {
-            // The witness was killed. Delivering a signal twice is better than dropping it.
+            return false; // the witness was killed
         }
+    }
+
+    private void dispatch(JobSignal signal, Listener listener) {
+        long nowNanos = clock.monotonicNanos();
+        syncWitness(MAX_REPORT_GAP.toMillis()); // if that fails, delivering a signal twice is better than dropping it
         pending.remove(signal);
         Long seenNanos = witnessedNanos.remove(signal);
         listener.received(signal, seenNanos != null && nowNanos - seenNanos < MAX_REPORT_GAP.toNanos());

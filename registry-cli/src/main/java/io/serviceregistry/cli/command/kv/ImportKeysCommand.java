@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -29,13 +30,17 @@ public final class ImportKeysCommand extends KeyValueCliCommand.Subcommand {
     private String file = "";
 
     @Option(names = "--prefix", paramLabel = "TEXT", description = "Text to prepend to every key, such as team-a/.")
-    private String prefix = "";
+    private @Nullable String prefix;
 
     @Override
     protected void execute() {
+        if (prefix != null && prefix.isBlank()) { // most likely an unset shell variable
+            throw new IllegalArgumentException("--prefix: empty (expected: a text such as team-a/, or no such option)");
+        }
         // 'consul kv import' names its file as @FILE.
         String name = file.startsWith("@") && !Files.exists(Path.of(file)) ? file.substring(1) : file;
-        List<StoredKey> entries = new ArrayList<>(InputFile.read(name, in -> ConsulExportFile.read(in, prefix)));
+        List<StoredKey> entries =
+                new ArrayList<>(InputFile.read(name, in -> ConsulExportFile.read(in, prefix == null ? "" : prefix)));
         // Only the registry knows its kv.max-value-size. The largest value goes first, so that it is rejected before
         // anything is written.
         entries.stream()

@@ -13,19 +13,21 @@ import io.serviceregistry.cli.command.option.NamespaceOption;
 import io.serviceregistry.cli.outcome.CliErrorReport;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.output.Terminal;
 import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
-import io.serviceregistry.client.Rule;
-import io.serviceregistry.client.Verb;
+import io.serviceregistry.client.internal.admin.Rules;
 import io.serviceregistry.client.kv.ConditionFailedException;
 import io.serviceregistry.client.kv.KeyValueStore;
 import io.serviceregistry.client.kv.KeyValueTransaction;
 import io.serviceregistry.client.kv.KeyWatch;
 import io.serviceregistry.client.kv.StoredKey;
+import io.serviceregistry.proto.v1.Verb;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,12 +42,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code kv} commands, and the base class of its subcommands. */
-@Command(
-        name = "kv",
-        description = {
-            "Read and write the key-value store.",
-            "The nodes need kv.enabled, which 'cluster up --all-apis' sets for a local cluster."
-        })
+@Command(name = "kv", description = "Read and write the key-value store.")
 public final class KeyValueCliCommand extends CommandGroup {
 
     /** A command on the keys of one namespace. */
@@ -177,23 +174,20 @@ public final class KeyValueCliCommand extends CommandGroup {
             }
             byte[] bytes = bytes();
             commit("Wrote", result(), transaction -> transaction.put(key, bytes, flags.longValue()));
-            // 'consul kv put' reads standard input or a file for these two forms.
-            if ("-".equals(value)) {
-                warn("stored the text '-'; to store standard input, use --file -");
-            } else if (value != null && value.startsWith("@")) {
-                warn("stored the text that starts with @; to store the content of a file, use --file FILE");
-            }
             if (UNREACHABLE_BY_URL.matcher(key).find()) {
-                warn("Consul clients cannot read a key that starts with a slash, or has //, ./ or ../ in its path");
+                session.terminal()
+                        .notice(
+                                "warning: Consul clients cannot read a key that starts with a slash, or has //, ./ or ../ in its path");
             }
-        }
-
-        private void warn(String message) {
-            session.terminal().notice("warning: " + message);
         }
 
         private byte[] bytes() {
             if (value != null && file == null) {
+                // 'consul kv put' reads standard input or a file for these two forms.
+                if (value.equals("-") || value.startsWith("@")) {
+                    throw new IllegalArgumentException(
+                            "VALUE is - or starts with @: use --file - for standard input, or --file FILE. To store such a text itself, pipe it to --file -");
+                }
                 return value.getBytes(UTF_8);
             }
             if (value != null || file == null) {
@@ -207,7 +201,10 @@ public final class KeyValueCliCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "delete", description = "Delete a key, or all keys with a prefix. Succeeds if there are none.")
+    @Command(
+            name = "delete",
+            description =
+                    "Delete a key, or all keys with a prefix. Idempotent: if there are none, it says so and succeeds.")
     public static final class Delete extends ConditionalWrite {
         @Option(names = "--prefix", description = "Delete all keys that start with KEY. An empty KEY also needs --all.")
         private boolean prefix;
@@ -230,15 +227,22 @@ public final class KeyValueCliCommand extends CommandGroup {
             if (dryRun) {
                 DeletionPreview keys = preview();
                 DeletionPreview.printDryRun(session, result().put("key", key), "would delete " + keys, keys);
-            } else if (prefix) {
+            } else {
                 DeletionPreview keys = preview();
                 commit(
-                        "Deleted " + keys + " with prefix",
+                        verb(keys),
                         keys.addCount(result()),
-                        transaction -> transaction.deletePrefix(key));
-            } else {
-                commit("Deleted", result(), transaction -> transaction.delete(key));
+                        prefix ? transaction -> transaction.deletePrefix(key) : transaction -> transaction.delete(key));
             }
+        }
+
+        private String verb(DeletionPreview keys) {
+            List<String> names = keys.names();
+            if (names != null && names.isEmpty()) {
+                return "Nothing changed: namespace " + namespace.value() + " has no key"
+                        + (prefix ? " with prefix" : "");
+            }
+            return prefix ? "Deleted " + keys + " with prefix" : names == null ? "Deleted, if it existed," : "Deleted";
         }
 
         private DeletionPreview preview() {
@@ -246,7 +250,7 @@ public final class KeyValueCliCommand extends CommandGroup {
                     session,
                     dryRun,
                     "key",
-                    new Rule(Set.of(Verb.KV_READ), namespace.value(), prefix ? key + '*' : key),
+                    Rules.of(Set.of(Verb.VERB_KV_READ), namespace.value(), prefix ? key + '*' : key),
                     () -> (prefix ? store().list(key).stream() : store().get(key).stream()).map(StoredKey::key));
         }
     }
@@ -287,10 +291,16 @@ public final class KeyValueCliCommand extends CommandGroup {
         private final CompletableFuture<RegistryException> refused = new CompletableFuture<>();
 
         @Override
-        protected void execute() {
+        protected void execute() throws IOException, InterruptedException {
+            Terminal.Reader reader = session.terminal().reader();
             try (RegistryClient client = session.connectLongLived()) {
                 client.kv(namespace.value()).watch(prefix, this); // closed with the client
-                throw refused.join();
+                while (reader.isPresent()) {
+                    if (refused.isDone()) {
+                        throw refused.join();
+                    }
+                    session.clock().sleep(Terminal.Reader.CHECK_INTERVAL);
+                }
             }
         }
 

@@ -13,11 +13,11 @@ import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.HumanDuration;
 import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.json.WriteResultJson;
-import io.serviceregistry.client.Rule;
-import io.serviceregistry.client.Verb;
+import io.serviceregistry.client.internal.admin.Rules;
 import io.serviceregistry.client.lock.LockClient;
 import io.serviceregistry.client.lock.LockHolder;
 import io.serviceregistry.client.lock.SessionSummary;
+import io.serviceregistry.proto.v1.Verb;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -57,7 +57,7 @@ public final class SessionCliCommand extends CommandGroup {
             name = "close",
             description = {
                 "End a session, release its locks and delete its ephemeral keys.",
-                "The locks pass on at once, but a holder that still runs notices only at its next renewal."
+                "The locks pass on when their holder has noticed the loss, or at the latest after the TTL."
             })
     public static final class Close extends CliCommand {
 
@@ -78,13 +78,13 @@ public final class SessionCliCommand extends CommandGroup {
             LockClient client = session.client().locks(namespace.value());
             DeletionPreview locks = preview(
                     "lock",
-                    Verb.LOCK,
+                    Verb.VERB_LOCK,
                     () -> client.listHolders("").stream()
                             .filter(holder -> holder.sessionId() == id)
                             .map(LockHolder::name));
             DeletionPreview keys = preview(
                     "key",
-                    Verb.KV_READ,
+                    Verb.VERB_KV_READ,
                     () -> new LiveResourceReader(session.client())
                             .readableKeys(namespace.value()).stream()
                                     .filter(resource -> resource instanceof KeyResource key
@@ -107,7 +107,7 @@ public final class SessionCliCommand extends CommandGroup {
         }
 
         private DeletionPreview preview(String noun, Verb verb, Supplier<Stream<String>> names) {
-            return DeletionPreview.read(session, dryRun, noun, new Rule(Set.of(verb), namespace.value(), "*"), names);
+            return DeletionPreview.read(session, dryRun, noun, Rules.of(Set.of(verb), namespace.value(), "*"), names);
         }
     }
 }

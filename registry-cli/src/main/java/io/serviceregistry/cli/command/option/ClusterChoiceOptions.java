@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.command.option;
 
 import io.serviceregistry.client.ClusterChoice;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,16 +20,26 @@ public final class ClusterChoiceOptions {
     @Option(
             names = "--min-healthy",
             paramLabel = "N",
-            description = "With --failover, the number of healthy instances that a cluster needs. Default: 1.")
+            description =
+                    "Number of healthy instances that a cluster needs with --failover, or that 'discover --wait' waits for. Default: 1.")
     private @Nullable Integer minHealthy;
 
+    public Optional<Integer> minHealthy() {
+        return Optional.ofNullable(minHealthy);
+    }
+
     public ClusterChoice value() {
+        return value(false);
+    }
+
+    /** Returns the choice of a command that uses {@code --min-healthy} itself if it {@code waits}. */
+    public ClusterChoice value(boolean waits) {
         ClusterChoice named = cluster.value();
         if (failover && named.isNamed()) {
             throw new IllegalArgumentException("--cluster and --failover are mutually exclusive");
         }
-        if (minHealthy != null && !failover) {
-            throw new IllegalArgumentException("--min-healthy needs --failover");
+        if (minHealthy != null && !failover && !waits) {
+            throw new IllegalArgumentException("--min-healthy needs --failover, or 'discover --wait'");
         }
         return failover ? ClusterChoice.failover(minHealthy == null ? 1 : minHealthy) : named;
     }

@@ -1,12 +1,11 @@
 package io.serviceregistry.cli.command.option;
 
-import io.serviceregistry.client.GrantRequest;
-import io.serviceregistry.client.Rule;
-import java.time.Duration;
+import io.serviceregistry.client.internal.admin.Rules;
+import io.serviceregistry.proto.v1.SetGrantRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Options that specify the rules, lifetime and note of a grant. */
@@ -22,18 +21,13 @@ public final class GrantOptions {
                 "The verbs are discover, register, operate and inspect (history and consumers). Names may end in the wildcard *.",
                 "The verbs lock, kv-read and kv-write apply to lock names and keys. Give the namespace if these"
                         + " contain a slash: 'kv-read:default/config/*'.",
-                "The rule 'admin' allows managing grants and saving backups. 'none' allows only reading"
-                        + " status, members and metrics."
+                "The rule 'admin' allows managing all grants, and 'admin:shop/*' the tokens named shop.NAME. 'backup' allows saving backups.",
+                "'none' allows only reading status, members and metrics."
             })
     private List<String> rules = new ArrayList<>();
 
-    @Option(
-            names = "--for",
-            paramLabel = "DURATION|never",
-            converter = DurationOrKeyword.RemoveAfter.class,
-            description =
-                    "Time until the grant expires, in registry time. Default: unchanged, or never for a new grant.")
-    private @Nullable DurationOrKeyword lifetime;
+    @Mixin
+    private GrantLifetimeOption lifetime = new GrantLifetimeOption();
 
     @Option(
             names = "--note",
@@ -41,16 +35,17 @@ public final class GrantOptions {
             description = "Free-form description of the grant. Default: unchanged.")
     private @Nullable String note;
 
-    public GrantRequest request(String who, String tokenHash) {
-        if (lifetime != null && Duration.ZERO.equals(lifetime.duration())) {
-            throw new IllegalArgumentException("--for: 0s (expected: a longer time, or never)");
-        }
-        List<Rule> parsed = rules.stream()
+    public SetGrantRequest request(String who, String tokenHash) {
+        SetGrantRequest.Builder request =
+                SetGrantRequest.newBuilder().setWho(who).setTokenHash(tokenHash);
+        rules.stream()
                 .filter(rule -> !rule.equalsIgnoreCase("none"))
-                .map(Rule::parse)
-                .toList();
-        Duration expiresAfter =
-                lifetime == null ? null : Objects.requireNonNullElse(lifetime.duration(), Duration.ZERO);
-        return new GrantRequest(who, parsed, note, expiresAfter, tokenHash);
+                .map(Rules::parse)
+                .forEach(request::addRules);
+        if (note != null) {
+            request.setNote(note);
+        }
+        lifetime.millis().ifPresent(request::setExpiresAfterMillis);
+        return request.build();
     }
 }

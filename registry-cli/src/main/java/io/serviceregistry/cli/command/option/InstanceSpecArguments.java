@@ -57,6 +57,12 @@ public final class InstanceSpecArguments {
     @Option(names = "--tag", paramLabel = "TAG", description = "Tag of the instance. Repeatable.")
     private List<String> tags = new ArrayList<>();
 
+    @Option(
+            names = "--exclusive-tag",
+            paramLabel = "TAG",
+            description = "Tag that only one instance of the service has at a time, while it is UP. Repeatable.")
+    private List<String> exclusiveTags = new ArrayList<>();
+
     @Option(names = "--zone", paramLabel = "ZONE", description = "Zone (failure domain) of the instance.")
     private String zone = "";
 
@@ -93,17 +99,18 @@ public final class InstanceSpecArguments {
     public InstanceSpec spec(ProbeOptions probes, boolean renewed) {
         Duration defaultTtl = probes.isGiven() && !renewed ? null : LeasePolicy.DEFAULT.ttl();
         InstanceSpec spec = new InstanceSpec(
-                new InstanceKey(namespace.value(), service, id),
-                endpoints,
-                metadata,
-                new LinkedHashSet<>(tags),
-                zone,
-                weight,
-                status,
-                probes.allChecks(checks),
-                new LeasePolicy(
-                        ttl == null ? defaultTtl : ttl.duration(),
-                        removeAfter == null ? LeasePolicy.DEFAULT.removeAfter() : removeAfter.duration()));
+                        new InstanceKey(namespace.value(), service, id),
+                        endpoints,
+                        metadata,
+                        new LinkedHashSet<>(tags),
+                        zone,
+                        weight,
+                        status,
+                        probes.allChecks(checks),
+                        new LeasePolicy(
+                                ttl == null ? defaultTtl : ttl.duration(),
+                                removeAfter == null ? LeasePolicy.DEFAULT.removeAfter() : removeAfter.duration()))
+                .withExclusiveTags(new LinkedHashSet<>(exclusiveTags));
         return warmup == null ? spec : spec.withWarmup(warmup);
     }
 }

@@ -8,8 +8,7 @@ public final class NamespaceOption {
     @Option(
             names = {"-n", "--namespace", "--ns"},
             paramLabel = "NAMESPACE",
-            defaultValue = InstanceKey.DEFAULT_NAMESPACE,
-            description = "Namespace to use. Default: ${DEFAULT-VALUE}.")
+            description = "Namespace to use. Default: REGISTRY_NAMESPACE, then 'default'.")
     private String namespace = InstanceKey.DEFAULT_NAMESPACE;
 
     public String value() {

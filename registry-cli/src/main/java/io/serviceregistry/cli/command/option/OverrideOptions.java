@@ -25,7 +25,7 @@ public final class OverrideOptions {
             paramLabel = "DURATION",
             converter = Lifetime.class,
             description =
-                    "Time until the override expires, or 'never'. Default: 4h for a host, unchanged for an existing weight, and otherwise never.")
+                    "Time until the override expires, or 'never'. Default: for a host, 4h after its last instance has left; unchanged for an existing weight; otherwise never.")
     private @Nullable Duration expires;
 
     /** Parses a positive duration, or "never" as zero. */

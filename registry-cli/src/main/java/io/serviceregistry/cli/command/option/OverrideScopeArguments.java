@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.command.option;
 
+import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.client.InstanceSelection;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -49,13 +50,14 @@ public final class OverrideScopeArguments {
 
     @Option(
             names = {"-A", "--all-namespaces"},
-            description = "Select instances in all namespaces.")
+            description =
+                    "Select instances in all namespaces. The default for a whole host or zone, unless REGISTRY_NAMESPACE is set.")
     private boolean allNamespaces;
 
     @Mixin
     private NamespaceOption namespace = new NamespaceOption();
 
-    public InstanceSelection selection() {
+    public InstanceSelection selection(CliInvocationContext session) {
         boolean narrowed = zone != null || host != null || selector != null;
         boolean valid =
                 instanceService == null ? service != null || narrowed : service == null && (id == null) == narrowed;
@@ -63,16 +65,31 @@ public final class OverrideScopeArguments {
             throw invalid("specify SERVICE ID, or at least one of --service, --zone, --host and --selector");
         }
         String name = given("the service", service != null ? service : instanceService);
-        if (allNamespaces && (!name.isEmpty() || commandLine().getParseResult().hasMatchedOption("--namespace"))) {
+        if (allNamespaces && (!name.isEmpty() || hasNamespaceOption())) {
             throw invalid("--all-namespaces cannot be combined with a namespace or a service");
         }
+        boolean everywhere = allNamespaces
+                || (leavesNamespaceOpen() && session.namespaceVariable().isEmpty());
         return new InstanceSelection(
-                allNamespaces ? InstanceSelection.ALL_NAMESPACES : namespace.value(),
+                everywhere ? InstanceSelection.ALL_NAMESPACES : namespace.value(),
                 name,
                 given("ID", id),
                 given("--zone", zone),
                 given("--host", host),
                 given("--selector", selector));
+    }
+
+    /** Returns true if the arguments name a host or zone as a whole, without saying in which namespaces. */
+    public boolean leavesNamespaceOpen() {
+        return (host != null || zone != null)
+                && service == null
+                && instanceService == null
+                && !allNamespaces
+                && !hasNamespaceOption();
+    }
+
+    private boolean hasNamespaceOption() {
+        return commandLine().getParseResult().hasMatchedOption("--namespace");
     }
 
     private String given(String label, @Nullable String value) {

@@ -7,17 +7,20 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.command.common.AtomicOutputFile;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CliCredentials;
+import io.serviceregistry.cli.command.common.FileArgument;
+import io.serviceregistry.cli.command.common.OutputFile;
 import io.serviceregistry.cli.command.option.NamespaceOption;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.text.GrpcAddress;
-import io.serviceregistry.cli.text.UserTextFileReader;
 import io.serviceregistry.cli.xds.EnvoyBootstrap;
 import io.serviceregistry.cli.xds.GrpcBootstrap;
 import io.serviceregistry.cli.xds.XdsBootstrapSettings;
 import io.serviceregistry.cli.xds.XdsClientType;
 import io.serviceregistry.internal.TokenExtractor;
+import io.serviceregistry.internal.file.InvalidTextException;
+import io.serviceregistry.internal.file.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +72,7 @@ public final class XdsBootstrapCommand extends CliCommand {
     @Option(
             names = "--out",
             paramLabel = "FILE",
+            converter = FileArgument.OrStream.class,
             description = "Write to this file, readable only by you, instead of standard output.")
     private @Nullable Path out;
 
@@ -86,7 +90,8 @@ public final class XdsBootstrapCommand extends CliCommand {
                 zone,
                 namespace.value());
         if (client == XdsClientType.ENVOY) {
-            EnvoyBootstrap bootstrap = new EnvoyBootstrap(settings, envoy.settings(), out);
+            EnvoyBootstrap bootstrap = new EnvoyBootstrap(
+                    settings, envoy.settings(), out == null || FileArgument.isStream(out) ? null : out);
             output(bootstrap.json(), bootstrap.secretFiles());
             warn(bootstrap.warnings());
         } else {
@@ -106,7 +111,9 @@ public final class XdsBootstrapCommand extends CliCommand {
         Path file = credentials.tokenFile();
         String text;
         try {
-            text = file == null ? credentials.token() : UserTextFileReader.read(file);
+            text = file == null ? credentials.token() : TextFileReader.read(file);
+        } catch (InvalidTextException e) {
+            throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
         } catch (IOException e) {
             throw new IllegalArgumentException(file + " is not a readable text file", e);
         }
@@ -119,7 +126,7 @@ public final class XdsBootstrapCommand extends CliCommand {
 
     private void output(ObjectNode bootstrap, Map<Path, ObjectNode> secretFiles) {
         Path file = out;
-        if (file == null) {
+        if (file == null || FileArgument.isStandardOutput(file)) {
             session.terminal().write(contentOf(bootstrap));
             return;
         }
@@ -127,7 +134,7 @@ public final class XdsBootstrapCommand extends CliCommand {
         // be.
         Map<Path, ObjectNode> files = new LinkedHashMap<>(secretFiles);
         files.put(file, bootstrap);
-        var unused = AtomicOutputFile.at(file, force);
+        var unused = OutputFile.at(session, file, force);
         secretFiles.keySet().forEach(each -> AtomicOutputFile.requireReplaceable(each, force));
         files.forEach(this::write);
         ObjectNode result = JsonNodeFactory.instance.objectNode().put("file", file.toString());
@@ -140,7 +147,7 @@ public final class XdsBootstrapCommand extends CliCommand {
 
     private void write(Path file, ObjectNode json) {
         try {
-            AtomicOutputFile.at(file, force)
+            OutputFile.at(session, file, force)
                     .write(staged ->
                             Files.write(staged, contentOf(json), StandardOpenOption.WRITE, StandardOpenOption.SYNC));
         } catch (IOException e) {

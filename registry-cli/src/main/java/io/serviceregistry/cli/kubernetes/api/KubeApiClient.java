@@ -5,15 +5,17 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.kubernetes.model.KubeMarks;
 import io.serviceregistry.cli.kubernetes.model.KubeName;
 import io.serviceregistry.cli.kubernetes.model.KubeObject;
-import io.serviceregistry.cli.text.UserTextFileReader;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.internal.TokenExtractor;
+import io.serviceregistry.internal.file.TextFileReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -38,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A blocking client of the Kubernetes API. Thread-safe. Every request has a deadline that includes its body, and none is retried. An error
  * response throws {@link KubeStatusException}. An interrupt throws {@link InterruptedIOException}, and the interrupt status is preserved.
+ *
+ * <p>After an error with {@code Retry-After}, further reads or writes throw that error at once until the delay has passed.
  */
 public final class KubeApiClient implements KubeObjectWriter {
     /**
@@ -51,6 +55,10 @@ public final class KubeApiClient implements KubeObjectWriter {
                     .maxNestingDepth(20_000) // the API server accepts 10,000 levels
                     .build())
             .build());
+
+    /** For one object, whose tree can be thirty times as large as its text. An object of 1.5 MiB, the limit of etcd, has fewer tokens. */
+    private static final StreamReadConstraints OBJECT_LIMITS =
+            StreamReadConstraints.builder().maxTokenCount(1_000_000).build();
 
     private static final int PAGE_SIZE = 500;
 
@@ -74,6 +82,8 @@ public final class KubeApiClient implements KubeObjectWriter {
     private final Duration timeout;
     private final CliClock clock;
     private final HttpClient http;
+    private final RetryAfterGate reads;
+    private final RetryAfterGate writes; // separate, so that throttled exports do not stop the import
 
     /**
      * Creates a client.
@@ -87,6 +97,8 @@ public final class KubeApiClient implements KubeObjectWriter {
         this.tokenFile = tokenFile;
         this.timeout = timeout;
         this.clock = clock;
+        this.reads = new RetryAfterGate(clock);
+        this.writes = new RetryAfterGate(clock);
         // With HTTP/1.1, cancelling a silent watch closes its connection. HTTP/2 would reuse the dead connection.
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(timeout);
@@ -97,7 +109,7 @@ public final class KubeApiClient implements KubeObjectWriter {
     public static String readToken(Path file) throws IOException {
         String text;
         try {
-            text = UserTextFileReader.read(file);
+            text = TextFileReader.read(file);
         } catch (IOException e) {
             throw new IOException(
                     "cannot read the token file " + file + ": "
@@ -139,7 +151,7 @@ public final class KubeApiClient implements KubeObjectWriter {
         return send(
                 request("/api/v1/namespaces/" + namespace),
                 timeout,
-                body -> JSON.readTree(body.readAllBytes()).at("/metadata/uid").asText(""));
+                body -> readBody(body).at("/metadata/uid").asText(""));
     }
 
     /** Watches until the API server closes the response, which it must do after {@code seconds} plus the request timeout. */
@@ -151,7 +163,15 @@ public final class KubeApiClient implements KubeObjectWriter {
             handler.opened();
             try (JsonParser parser = JSON.createParser(body)) {
                 while (parser.nextToken() != null) {
-                    JsonNode event = JSON.readTree(parser);
+                    JsonNode event = readValue(parser);
+                    if (event.path("type").asText().equals("ERROR")) {
+                        JsonNode status = event.path("object");
+                        KubeStatusException error =
+                                new KubeStatusException(status.path("code").asInt(), status);
+                        reads.onError(
+                                error, status.at("/details/retryAfterSeconds").asLong());
+                        throw error;
+                    }
                     handler.event(event.path("type").asText(), event.path("object"));
                     body.startObject();
                 }
@@ -195,7 +215,7 @@ public final class KubeApiClient implements KubeObjectWriter {
         HttpRequest.Builder request = request(path)
                 .header("Content-Type", contentType)
                 .method(method, HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(object)));
-        return send(request, timeout, body -> JSON.readTree(body.readAllBytes()));
+        return send(request, timeout, body -> readBody(body));
     }
 
     private HttpRequest.Builder request(String path) throws IOException {
@@ -207,11 +227,17 @@ public final class KubeApiClient implements KubeObjectWriter {
     }
 
     private <T> T send(HttpRequest.Builder request, Duration limit, BodyReader<T> reader) throws IOException {
+        HttpRequest built = request.build();
+        RetryAfterGate gate = built.method().equals("GET") ? reads : writes;
+        gate.requireOpen();
         try (DeadlineBodyStream body = new DeadlineBodyStream(clock, clock.monotonicNanos() + limit.toNanos())) {
-            var response = http.send(request.build(), HttpResponse.BodyHandlers.ofPublisher());
+            var response = http.send(built, HttpResponse.BodyHandlers.ofPublisher());
             response.body().subscribe(body);
             if (response.statusCode() / 100 != 2) {
-                throw new KubeStatusException(response.statusCode(), readStatus(body));
+                KubeStatusException error = new KubeStatusException(response.statusCode(), readStatus(body));
+                String seconds = response.headers().firstValue("Retry-After").orElse("");
+                gate.onError(error, seconds.matches("[0-9]{1,18}") ? Long.parseLong(seconds) : 0);
+                throw error;
             }
             return reader.read(body);
         } catch (KubeStatusException | InterruptedIOException e) {
@@ -234,12 +260,14 @@ public final class KubeApiClient implements KubeObjectWriter {
                 String field = parser.currentName();
                 if (parser.nextToken() == JsonToken.START_ARRAY && field.equals("items")) {
                     while (parser.nextToken() != JsonToken.END_ARRAY) {
-                        items.accept(JSON.readTree(parser));
+                        items.accept(readValue(parser));
                         body.startObject();
                     }
                     page.putArray(field);
+                } else if (Set.of("kind", "metadata", "items").contains(field)) {
+                    page.set(field, readValue(parser));
                 } else {
-                    page.set(field, JSON.readTree(parser));
+                    parser.skipChildren();
                 }
             }
             // Only a well-formed list may count as empty. A proxy can respond with 200 and anything else.
@@ -253,15 +281,38 @@ public final class KubeApiClient implements KubeObjectWriter {
         return page.path("metadata");
     }
 
+    private static JsonNode readBody(InputStream body) throws IOException {
+        try (JsonParser parser = JSON.createParser(body.readAllBytes())) {
+            return readValue(parser);
+        }
+    }
+
+    /** Reads one value within {@link #OBJECT_LIMITS}. A limit of the parser itself would count all objects of a list or a watch. */
+    private static JsonNode readValue(JsonParser parser) throws IOException {
+        JsonNode value = JSON.readTree(new JsonParserDelegate(parser) {
+            private long tokens;
+
+            @Override
+            public @Nullable JsonToken nextToken() throws IOException {
+                OBJECT_LIMITS.validateTokenCount(++tokens);
+                return super.nextToken();
+            }
+        });
+        return value == null ? JSON.missingNode() : value;
+    }
+
     private static JsonNode readStatus(InputStream body) {
         try {
-            return JSON.readTree(body.readAllBytes());
+            return readBody(body);
         } catch (IOException e) {
             return JSON.missingNode(); // the status code is still worth reporting
         }
     }
 
     private static String reason(IOException failure) {
+        if (failure instanceof StreamConstraintsException) {
+            return "an object in the response has too many JSON tokens, or a value that is too long or too deep";
+        }
         if (failure instanceof JsonProcessingException) {
             return "the response is not valid JSON";
         }

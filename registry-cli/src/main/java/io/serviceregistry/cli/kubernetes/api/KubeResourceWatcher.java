@@ -129,7 +129,6 @@ public final class KubeResourceWatcher implements Runnable {
                     resource.read(json, listener::skipped)
                             .ifPresent(object -> cache.update(resource, object.name(), null));
                 case "BOOKMARK" -> {}
-                case "ERROR" -> throw new KubeStatusException(json.path("code").asInt(), json);
                 default -> throw new IOException("the response contains something other than watch events");
             }
             String version = json.at("/metadata/resourceVersion").asText("");

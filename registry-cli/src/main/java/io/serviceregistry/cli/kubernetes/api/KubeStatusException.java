@@ -25,6 +25,12 @@ public final class KubeStatusException extends IOException {
         this.code = code;
     }
 
+    /** Repeats an earlier error for a request that was not sent. */
+    KubeStatusException(KubeStatusException earlier) {
+        super(earlier.getMessage(), earlier);
+        this.code = earlier.code;
+    }
+
     public int code() {
         return code;
     }

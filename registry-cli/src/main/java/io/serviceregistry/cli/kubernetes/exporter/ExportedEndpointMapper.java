@@ -55,9 +55,9 @@ final class ExportedEndpointMapper {
             Instance instance = each.instance();
             boolean serving = !(liveOnly && instance.held());
             ExportedEndpoint state = new ExportedEndpoint(
-                    serving && instance.healthy(),
+                    serving && isCandidate(instance),
                     serving,
-                    !instance.healthy(),
+                    !isCandidate(instance),
                     instance.spec().zone(),
                     service.uid());
             each.ports()
@@ -71,7 +71,7 @@ final class ExportedEndpointMapper {
         return endpoints;
     }
 
-    /** Returns the healthy and draining instances that match the Service's selector and at least one of its ports. */
+    /** Returns the live, retained and draining instances that match the Service's selector and at least one of its ports. */
     List<Mapped> select(KubeService service, Collection<Instance> instances, Consumer<String> skipped) {
         List<Mapped> mapped = new ArrayList<>();
         for (Instance instance : instances) {
@@ -89,9 +89,18 @@ final class ExportedEndpointMapper {
         return mapped;
     }
 
+    /** Includes a retained instance that is not healthy, because a Service may select none of the live ones. */
+    static boolean isCandidate(Instance instance) {
+        return instance.healthy() || instance.retained();
+    }
+
     static boolean excludesPreserved(List<Mapped> mapped) {
         return TrafficRule.excludesPreserved(
-                mapped.stream().map(Mapped::instance).filter(Instance::healthy).toList(), Instance::held);
+                mapped.stream()
+                        .map(Mapped::instance)
+                        .filter(ExportedEndpointMapper::isCandidate)
+                        .toList(),
+                Instance::held);
     }
 
     /** Returns the ports for a new Service, which is empty if the instances have nothing to export. */
@@ -175,7 +184,7 @@ final class ExportedEndpointMapper {
     }
 
     private boolean isExportable(Instance instance) {
-        return (instance.healthy() || instance.status() == EffectiveStatus.DRAINING)
+        return (isCandidate(instance) || instance.status() == EffectiveStatus.DRAINING)
                 && !settings.source().equals(instance.spec().metadata().get(KubeBridgeSettings.SOURCE_KEY));
     }
 

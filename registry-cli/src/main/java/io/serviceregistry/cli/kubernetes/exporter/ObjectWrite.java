@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 
 /** A planned write of one of the bridge's objects. */
 sealed interface ObjectWrite<O extends KubeExportObject> {
-    /** Returns true if the write must wait until those of its batch without this flag have ended. */
+    /** Returns true if the write must wait until those of its batch without this flag have been confirmed or rejected. */
     boolean last();
 
     /**

@@ -86,7 +86,7 @@ final class ServiceEntryMapper {
             if (complete.isEmpty()) {
                 skipped.accept("instance " + each.instance().key() + " for " + header
                         + ": it does not have all TCP ports of the Service at one address");
-            } else if (each.instance().healthy()) {
+            } else if (ExportedEndpointMapper.isCandidate(each.instance())) {
                 usable.add(new Mapped(each.instance(), complete));
             }
         }

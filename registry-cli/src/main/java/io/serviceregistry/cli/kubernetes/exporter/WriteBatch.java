@@ -41,7 +41,9 @@ final class WriteBatch<O extends KubeExportObject> {
                 running.stream().filter(Future::isDone).toList();
         running.removeAll(ended);
         ended.forEach(write -> collect(write, confirmed));
-        if (running.isEmpty()) {
+        // After a failure, the next batch repeats the first writes. A rejection may be permanent, so it holds nothing
+        // back.
+        if (running.isEmpty() && failure == null) {
             last.forEach(write -> running.add(start.apply(write)));
             last.clear();
         }

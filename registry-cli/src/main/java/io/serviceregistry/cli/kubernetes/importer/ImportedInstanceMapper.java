@@ -56,9 +56,10 @@ final class ImportedInstanceMapper {
                 settings.instanceId(namespace, endpointId));
     }
 
-    /** Returns the Kubernetes namespace in a result of {@link #key}. */
+    /** Returns the Kubernetes namespace in a result of {@link #key}, or an empty string if another client has chosen the id. */
     static String kubeNamespace(InstanceKey key) {
-        return key.instanceId().split("/", 3)[1];
+        String[] parts = key.instanceId().split("/", 3);
+        return parts.length > 1 ? parts[1] : "";
     }
 
     /**

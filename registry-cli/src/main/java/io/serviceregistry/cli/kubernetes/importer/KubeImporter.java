@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.kubernetes.importer;
 
 import io.serviceregistry.cli.kubernetes.model.KubeEndpointSlice;
+import io.serviceregistry.cli.kubernetes.model.KubeMarks;
 import io.serviceregistry.cli.kubernetes.model.KubeName;
 import io.serviceregistry.cli.kubernetes.model.KubeService;
 import io.serviceregistry.cli.kubernetes.model.KubeServiceState;
@@ -44,6 +45,7 @@ public final class KubeImporter implements CopyDirection {
     private final boolean istioEnabled;
     private final ImportedInstanceMapper mapper;
     private final ImportedInstanceWriter writer;
+    private final RegistryServiceOwners owners;
     private final IncrementalCopier<InstanceKey, InstanceSpec, ImportedInstanceWriter.Copy> copier;
     private final SkippedObjectLog skipped;
     private final Map<KubeName, KubeServiceState> imported = new HashMap<>();
@@ -62,6 +64,7 @@ public final class KubeImporter implements CopyDirection {
         this.exportEnabled = settings.export().isEnabled();
         this.istioEnabled = settings.export().istio() != null;
         this.mapper = new ImportedInstanceMapper(settings);
+        this.owners = new RegistryServiceOwners(settings);
         this.writer = new ImportedInstanceWriter(registry, incomplete::contains);
         this.copier = new IncrementalCopier<>(writer, settings, clock, skipped);
         this.skipped = skipped;
@@ -76,7 +79,9 @@ public final class KubeImporter implements CopyDirection {
     @Override
     public void apply(KubeBridgeInbox.Batch batch) {
         writer.observe(batch.registry(), batch.registryListed());
-        batch.services().forEach((name, state) -> update(name, state, batch.kubeListed()));
+        Map<KubeName, KubeServiceState> changed = assignOwners(batch);
+        changed.putAll(batch.services());
+        changed.forEach((name, state) -> update(name, state, batch.kubeListed()));
         batch.instances().forEach(copier::targetChanged);
         Set<String> outdated = outdated(batch.kubeWatches().disconnectedNamespaces());
         if (writer.setOutdated(outdated) || batch.registryListed()) {
@@ -98,6 +103,18 @@ public final class KubeImporter implements CopyDirection {
         }
     }
 
+    /** Returns the Services whose registry service has a new owner. Assigns none until the registry is read, as its copies decide. */
+    private Map<KubeName, KubeServiceState> assignOwners(KubeBridgeInbox.Batch batch) {
+        batch.services().forEach(owners::serviceChanged);
+        batch.instances().forEach(owners::copyChanged);
+        if (batch.registryListed()) {
+            owners.checkAll();
+        }
+        return batch.registry().size() == registryNamespaces
+                ? owners.assign(() -> writer.copies().keySet())
+                : new HashMap<>();
+    }
+
     /** Records the disconnected namespaces, and returns those that have been so for {@link Reconciler#MAX_COPY_AGE}. */
     private Set<String> outdated(Set<String> disconnected) {
         long nowNanos = clock.monotonicNanos();
@@ -110,8 +127,11 @@ public final class KubeImporter implements CopyDirection {
 
     private void update(KubeName name, KubeServiceState state, boolean listed) {
         KubeService service = state.service();
-        boolean isImported = service != null && service.imported();
-        if (service != null && (isImported || service.malformed()) && state.isIncomplete()) {
+        boolean requested = service != null && service.imported();
+        String owner = service != null && requested ? owners.findOwner(service).orElse(null) : null;
+        boolean isImported = service != null && owner != null && (service.merges() || owner.equals(name.namespace()));
+        boolean conflicts = owner != null && !isImported;
+        if (service != null && (requested || service.malformed()) && state.isIncomplete()) {
             incomplete.add(name);
         } else if (incomplete.remove(name)) {
             copier.checkAll();
@@ -119,6 +139,11 @@ public final class KubeImporter implements CopyDirection {
         List<String> problems = new ArrayList<>(service == null ? List.of() : service.problems(this::reports));
         if (isImported) {
             state.slices().values().forEach(slice -> problems.addAll(slice.problems()));
+        }
+        if (service != null && conflicts) {
+            problems.add("Service " + name + ": the registry service " + service.registryService()
+                    + " belongs to the Kubernetes namespace " + owner + "; separate them with " + KubeMarks.NAME
+                    + " or --map-namespace, or set " + KubeMarks.MERGE + " to share the calls");
         }
         if (service != null && service.exported() && !exportEnabled) {
             problems.add("the export to Service " + name + ": the bridge runs without --allow-cidr");
@@ -141,6 +166,18 @@ public final class KubeImporter implements CopyDirection {
                 .filter(Objects::nonNull)
                 .distinct()
                 .forEach(each -> endpointIds.forEach(id -> refresh(each, id, deletionsSeen)));
+        if (service != null && conflicts) {
+            removeCopies(service, state);
+        }
+    }
+
+    /** Removes the copies of a Service that may not join its registry service, without waiting as for a mass deletion. */
+    private void removeCopies(KubeService service, KubeServiceState state) {
+        state.slices().values().stream()
+                .flatMap(slice -> slice.endpoints().keySet().stream())
+                .map(id -> mapper.key(service, id))
+                .filter(key -> writer.copy(key) != null)
+                .forEach(copier::removeOrphan);
     }
 
     /** Returns true for the problems of the import, and for those of a direction that does not run. */

@@ -5,6 +5,7 @@ public final class KubeMarks {
     public static final String IMPORT = "serviceregistry.io/import";
     public static final String EXPORT = "serviceregistry.io/export";
     public static final String NAME = "serviceregistry.io/name";
+    public static final String MERGE = "serviceregistry.io/merge";
     public static final String TAGS = "serviceregistry.io/tags";
     public static final String WEIGHT = "serviceregistry.io/weight";
     public static final String SELECTOR = "serviceregistry.io/selector";

@@ -12,9 +12,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A Service, with its annotations parsed.
  *
+ * @param creationTimestamp in RFC 3339 and UTC, so that an earlier time sorts first
  * @param imported true if its endpoints are to be copied into the registry
  * @param exported true if the bridge is to write its EndpointSlices
  * @param registryService the name of the service in the registry
+ * @param merges true if its endpoints may join those of another Kubernetes namespace in that service
  * @param createdByBridge true if it has the bridge's manager label
  * @param addressTypes its address families, the primary one first; empty if it declares none
  * @param clusterIps empty if it is headless
@@ -22,9 +24,11 @@ import org.jspecify.annotations.Nullable;
 public record KubeService(
         KubeName name,
         String uid,
+        String creationTimestamp,
         boolean imported,
         boolean exported,
         String registryService,
+        boolean merges,
         boolean createdByBridge,
         List<String> addressTypes,
         List<InetAddress> clusterIps,
@@ -115,9 +119,11 @@ public record KubeService(
         return new KubeService(
                 name,
                 uid,
+                creationTimestamp,
                 imported,
                 exported,
                 registryService,
+                merges,
                 createdByBridge,
                 addressTypes,
                 clusterIps,

@@ -29,6 +29,7 @@ public final class KubeServiceReader {
             KubeMarks.IMPORT,
             KubeMarks.EXPORT,
             KubeMarks.NAME,
+            KubeMarks.MERGE,
             KubeMarks.TAGS,
             KubeMarks.WEIGHT,
             KubeMarks.SELECTOR,
@@ -116,9 +117,11 @@ public final class KubeServiceReader {
         return new KubeService(
                 name,
                 uid,
+                KubeFields.text(metadata, "creationTimestamp"),
                 imported,
                 exported,
                 renamed.isEmpty() ? name.name() : renamed,
+                isEnabled(annotations, KubeMarks.MERGE),
                 created,
                 addressTypes(spec),
                 clusterIps(spec),
@@ -133,9 +136,11 @@ public final class KubeServiceReader {
         return new KubeService(
                 name,
                 uid,
+                "",
                 false,
                 false,
                 name.name(),
+                false,
                 created,
                 List.of(),
                 List.of(),
@@ -230,7 +235,8 @@ public final class KubeServiceReader {
                         serviceScope,
                         "key",
                         key,
-                        "import, export, name, tags, weight, selector or service-entry after " + ANNOTATION_PREFIX);
+                        "import, export, name, merge, tags, weight, selector or service-entry after "
+                                + ANNOTATION_PREFIX);
             }
         });
     }

@@ -3,12 +3,14 @@ package io.serviceregistry.cli.output.json;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.cluster.MissingPermissionsReport;
-import io.serviceregistry.cli.output.text.AccessControlFormatter;
+import io.serviceregistry.cli.text.EnumNames;
 import io.serviceregistry.client.AnswerHeader;
-import io.serviceregistry.client.Grant;
-import io.serviceregistry.client.GrantRequest;
-import io.serviceregistry.client.Identity;
-import io.serviceregistry.client.MissingRight;
+import io.serviceregistry.client.internal.admin.Rules;
+import io.serviceregistry.proto.v1.Grant;
+import io.serviceregistry.proto.v1.Rule;
+import io.serviceregistry.proto.v1.SetGrantRequest;
+import io.serviceregistry.proto.v1.SetGrantResponse;
+import io.serviceregistry.proto.v1.WhoAmIResponse;
 import java.util.List;
 
 /** Formats grants, identities and access checks as JSON. Rules use the syntax of {@code --allow}. */
@@ -16,9 +18,9 @@ public final class AccessControlJson {
     private AccessControlJson() {}
 
     /** Returns the output of {@code grant set}. */
-    public static ObjectNode granted(GrantRequest grant, AnswerHeader header) {
-        return putStrings(WriteResultJson.empty().put("who", grant.who()), "rules", grant.rules())
-                .put("revision", header.revision());
+    public static ObjectNode granted(SetGrantRequest grant, SetGrantResponse response) {
+        return putStrings(WriteResultJson.empty().put("who", grant.getWho()), "rules", texts(grant.getRulesList()))
+                .put("revision", response.getHeader().getRevision());
     }
 
     /** Returns the output of {@code grant list} and {@code token list}. */
@@ -28,18 +30,17 @@ public final class AccessControlJson {
                 .put("registry_time_millis", header.registryTimeMillis());
         ArrayNode list = json.putArray("grants");
         for (Grant grant : grants) {
-            putStrings(list.addObject().put("who", grant.who()), "rules", grant.rules())
-                    .put("note", grant.note())
-                    .put("expires_at_millis", grant.expiresAtMillis() == 0 ? null : grant.expiresAtMillis());
+            list.add(putStrings(MessageJson.of(grant), "rules", texts(grant.getRulesList()))
+                    .put("expires_at_millis", grant.getExpiresAtMillis() == 0 ? null : grant.getExpiresAtMillis()));
         }
         return json;
     }
 
-    public static ObjectNode identity(Identity identity) {
-        ObjectNode json = putStrings(WriteResultJson.empty(), "names", identity.names())
-                .put("user", identity.user().isEmpty() ? null : identity.user());
-        return putStrings(json, "rules", identity.rules())
-                .put("access", AccessControlFormatter.modeName(identity.mode()));
+    public static ObjectNode identity(WhoAmIResponse identity) {
+        ObjectNode json = putStrings(WriteResultJson.empty(), "names", identity.getNamesList())
+                .put("user", identity.getUser().isEmpty() ? null : identity.getUser());
+        return putStrings(json, "rules", texts(identity.getRulesList()))
+                .put("access", EnumNames.lowerCase(identity.getMode()));
     }
 
     /** Returns the output of {@code access check}. */
@@ -48,16 +49,7 @@ public final class AccessControlJson {
                 .put("safe_to_close", report.isSafeToEnforce())
                 .put("older", report.older());
         ArrayNode missing = json.putArray("missing");
-        for (MissingRight each : report.missing()) {
-            missing.addObject()
-                    .put("caller", each.caller())
-                    .put("address", each.address())
-                    .put("call", each.call())
-                    .put("missing", each.missing())
-                    .put("allowed_as_anonymous", each.allowedAsAnonymous())
-                    .put("calls", each.calls())
-                    .put("age_millis", each.age().toMillis());
-        }
+        report.missing().forEach(each -> missing.add(MessageJson.of(each)));
         ArrayNode unanswered = json.putArray("unanswered");
         report.failedNodes()
                 .forEach((node, error) ->
@@ -65,9 +57,12 @@ public final class AccessControlJson {
         return putStrings(json, "incomplete", report.incomplete());
     }
 
-    private static ObjectNode putStrings(ObjectNode json, String key, List<?> values) {
-        ArrayNode texts = json.putArray(key);
-        values.forEach(value -> texts.add(value.toString()));
+    private static List<String> texts(List<Rule> rules) {
+        return rules.stream().map(Rules::format).toList();
+    }
+
+    private static ObjectNode putStrings(ObjectNode json, String key, List<String> values) {
+        values.forEach(json.putArray(key)::add);
         return json;
     }
 }

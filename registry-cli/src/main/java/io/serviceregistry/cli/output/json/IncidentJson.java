@@ -2,11 +2,14 @@ package io.serviceregistry.cli.output.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.serviceregistry.client.HistoryEntry;
-import io.serviceregistry.client.HistorySearchPage;
-import io.serviceregistry.client.HoldPage;
-import io.serviceregistry.client.InstanceKey;
-import io.serviceregistry.client.LossPage;
+import io.serviceregistry.cli.text.EnumNames;
+import io.serviceregistry.proto.v1.HistoryEntry;
+import io.serviceregistry.proto.v1.Hold;
+import io.serviceregistry.proto.v1.InstanceKey;
+import io.serviceregistry.proto.v1.ListLossesResponse;
+import io.serviceregistry.proto.v1.LostInstance;
+import io.serviceregistry.proto.v1.MassExpiry;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,78 +18,87 @@ public final class IncidentJson {
     private IncidentJson() {}
 
     /** Returns the output of {@code history}. */
-    public static ObjectNode history(
-            String namespace, String service, List<HistorySearchPage.Match> matches, boolean more) {
+    public static ObjectNode history(String namespace, String service, List<HistoryEntry> entries, boolean more) {
         ObjectNode json = WriteResultJson.empty()
                 .put("namespace", orNull(namespace))
                 .put("service", orNull(service))
                 .put("more", more);
         ArrayNode list = json.putArray("changes");
-        for (HistorySearchPage.Match match : matches) {
-            HistoryEntry entry = match.change();
-            addInstance(list, match.key(), match.zone(), match.endpoint())
-                    .put("revision", entry.revision())
-                    .put("at", entry.at() == null ? null : entry.at().toString())
-                    .put("reason", entry.reason().name())
-                    .put("caller", orNull(entry.caller()))
-                    .put("user", orNull(entry.user()))
-                    .put("address", orNull(entry.address()))
-                    .put("detail", entry.detail());
+        for (HistoryEntry entry : entries) {
+            InstanceKey key = InstanceKey.newBuilder()
+                    .setNamespace(entry.getNamespace())
+                    .setService(entry.getService())
+                    .setInstanceId(entry.getInstanceId())
+                    .build();
+            addInstance(list, key, entry.getZone(), entry.getEndpoint())
+                    .put("revision", entry.getRevision())
+                    .put("at", entry.getWallMillis() == 0 ? null : time(entry.getWallMillis()))
+                    .put("reason", EnumNames.upperCase(entry.getReason()))
+                    .put("caller", orNull(entry.getCaller()))
+                    .put("user", orNull(entry.getUser()))
+                    .put("address", orNull(entry.getAddress()))
+                    .put("detail", entry.getDetail())
+                    .put("crashed", entry.getCrashed());
         }
         return json;
     }
 
     /** Returns the output of {@code losses}, from the last page and the instances of all pages. */
-    public static ObjectNode losses(LossPage last, List<LossPage.Loss> losses) {
-        ObjectNode json = WriteResultJson.empty().put("total", last.total());
+    public static ObjectNode losses(ListLossesResponse last, List<LostInstance> losses) {
+        ObjectNode json = WriteResultJson.empty().put("total", last.getTotal());
         ArrayNode expiries = json.putArray("mass_expiries");
-        for (LossPage.MassExpiry each : last.massExpiries()) {
+        for (MassExpiry each : last.getMassExpiriesList()) {
             expiries.addObject()
-                    .put("summary", each.summary())
-                    .put("first_at", each.first().toString())
-                    .put("last_at", each.last().toString())
-                    .put("leases", each.leases())
-                    .put("services", each.services())
-                    .put("zone", orNull(each.zone()))
-                    .put("service", orNull(each.service()))
-                    .put("host", orNull(each.host()));
+                    .put("summary", each.getSummary())
+                    .put("first_at", time(each.getFirstAtUnixMillis()))
+                    .put("last_at", time(each.getLastAtUnixMillis()))
+                    .put("leases", each.getLeases())
+                    .put("services", each.getServices())
+                    .put("zone", orNull(each.getZone()))
+                    .put("service", orNull(each.getService()))
+                    .put("host", orNull(each.getHost()));
         }
         ArrayNode list = json.putArray("instances");
-        for (LossPage.Loss loss : losses) {
-            addInstance(list, loss.key(), loss.zone(), loss.endpoint())
-                    .put("at", loss.at().toString())
-                    .put("lease_expired", loss.leaseExpired())
-                    .put("removed", loss.removed())
-                    .put("held", loss.held());
+        for (LostInstance loss : losses) {
+            addInstance(list, loss.getKey(), loss.getZone(), loss.getEndpoint())
+                    .put("at", time(loss.getLostAtUnixMillis()))
+                    .put("lease_expired", loss.getLeaseExpired())
+                    .put("crashed", loss.getCrashed())
+                    .put("removed", loss.getRemoved())
+                    .put("held", loss.getHeld());
         }
         return json;
     }
 
     /** Returns the output of {@code hold list}. */
-    public static ObjectNode holds(List<HoldPage.Hold> holds) {
+    public static ObjectNode holds(List<Hold> holds) {
         ObjectNode json = WriteResultJson.empty();
         ArrayNode list = json.putArray("holds");
-        for (HoldPage.Hold hold : holds) {
+        for (Hold hold : holds) {
             ArrayNode zones = list.addObject()
-                    .put("namespace", hold.namespace())
-                    .put("service", hold.service())
-                    .put("remaining_millis", hold.remaining().toMillis())
-                    .put("held_instances", hold.held())
-                    .put("live_instances", hold.live())
-                    .put("min_live_instances", hold.minLive())
+                    .put("namespace", hold.getNamespace())
+                    .put("service", hold.getService())
+                    .put("remaining_millis", hold.getRemainingMillis())
+                    .put("held_instances", hold.getHeldInstances())
+                    .put("live_instances", hold.getLiveInstances())
+                    .put("min_live_instances", hold.getMinLiveInstances())
                     .putArray("zones");
-            hold.zones().forEach(zones::add);
+            hold.getZonesList().forEach(zones::add);
         }
         return json;
     }
 
     private static ObjectNode addInstance(ArrayNode list, InstanceKey key, String zone, String endpoint) {
         return list.addObject()
-                .put("namespace", key.namespace())
-                .put("service", key.service())
-                .put("instance_id", key.instanceId())
+                .put("namespace", key.getNamespace())
+                .put("service", key.getService())
+                .put("instance_id", key.getInstanceId())
                 .put("zone", orNull(zone))
                 .put("endpoint", orNull(endpoint));
+    }
+
+    private static String time(long unixMillis) {
+        return Instant.ofEpochMilli(unixMillis).toString();
     }
 
     private static @Nullable String orNull(String text) {

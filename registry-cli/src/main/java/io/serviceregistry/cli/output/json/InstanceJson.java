@@ -31,6 +31,8 @@ public final class InstanceJson {
         json.put("zone", spec.zone());
         json.put("weight", spec.weight());
         spec.tags().forEach(json.putArray("tags")::add);
+        spec.exclusiveTags().forEach(json.putArray("exclusive_tags")::add);
+        spec.withheldTags().forEach(json.putArray("withheld_tags")::add);
         spec.metadata().forEach(json.putObject("metadata")::put);
         json.set("checks", checks(spec));
         json.put("lease_id", instance.leaseId());

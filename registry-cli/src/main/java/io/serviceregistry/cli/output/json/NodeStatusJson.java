@@ -8,18 +8,70 @@ import io.serviceregistry.cli.cluster.MemberStatusReport;
 import io.serviceregistry.cli.cluster.ReplicaSetReport;
 import io.serviceregistry.cli.cluster.ReplicaStatusReport;
 import io.serviceregistry.cli.local.SupervisorState;
-import io.serviceregistry.cli.output.text.AccessControlFormatter;
-import io.serviceregistry.client.AnswerHeader;
-import io.serviceregistry.client.NodeStatus;
-import io.serviceregistry.client.ReadReplica;
-import io.serviceregistry.client.StateAgreement;
-import io.serviceregistry.client.TlsStatus;
-import java.time.Duration;
-import java.util.Locale;
-import java.util.Objects;
+import io.serviceregistry.cli.output.text.TlsStatusFormatter;
+import io.serviceregistry.cli.text.EnumNames;
+import io.serviceregistry.proto.v1.ReplicaStatus;
+import io.serviceregistry.proto.v1.ResponseHeader;
+import io.serviceregistry.proto.v1.StatusResponse;
+import io.serviceregistry.proto.v1.TlsStatus;
+import java.time.Instant;
+import java.util.List;
 
 /** Formats the status of nodes as JSON for {@code cluster status} and {@code status}. */
 public final class NodeStatusJson {
+    /** The documented order of the keys of a node in {@code status}. Other fields of {@link StatusResponse} follow them. */
+    private static final List<String> KEY_ORDER = List.of(
+            "address",
+            "id",
+            "cluster",
+            "role",
+            "leader",
+            "ready",
+            "not_ready_reason",
+            "version",
+            "feature_level",
+            "supported_feature_level",
+            "uptime_millis",
+            "term",
+            "log_index",
+            "commit_index",
+            "snapshot_index",
+            "disk_slow_millis",
+            "repairing",
+            "revision",
+            "digest",
+            "registry_time_millis",
+            "services",
+            "instances",
+            "leases",
+            "held_services",
+            "compared_index",
+            "agreed_index",
+            "not_compared",
+            "divergence",
+            "tls",
+            "access");
+
+    /** The fields of {@link StatusResponse} that have another key, appear once for the whole cluster, or are not printed. */
+    private static final List<String> OMITTED_FIELDS = List.of(
+            "header",
+            "state_digest",
+            "access_mode",
+            "consul_address",
+            "locks_suspended_reason",
+            "holds_feature_level",
+            "expiry_suspended_reason",
+            "expiry_suspended_cause",
+            "overloaded_nodes",
+            "stalled_members",
+            "data_size_bytes",
+            "max_data_size_bytes",
+            "supported_data_size_bytes",
+            "replica",
+            "replicas",
+            "min_ready_replicas",
+            "awaits_quorum");
+
     private NodeStatusJson() {}
 
     /** Returns the output of {@code cluster status}. The state fields of a member that did not respond are null. */
@@ -40,13 +92,13 @@ public final class NodeStatusJson {
             node.put("digest", position == null ? null : position.digest());
             SupervisorState restarts = member.descriptor().restarts();
             node.put("restarts", restarts == null ? null : restarts.count());
-            NodeStatus status = member.status();
-            node.put("agreed_index", status == null ? null : status.agreement().agreedIndex());
-            node.put("differs", status == null ? null : status.agreement().divergence() != null);
-            node.put("feature_level", status == null ? null : status.featureLevel());
-            node.put("supported_feature_level", status == null ? null : status.supportedFeatureLevel());
-            node.set("tls", status == null ? null : tls(status.tls()));
-            node.put("access", status == null ? null : AccessControlFormatter.modeName(status.accessMode()));
+            StatusResponse status = member.status();
+            node.put("agreed_index", status == null ? null : status.getAgreedIndex());
+            node.put("differs", status == null ? null : status.hasDivergence());
+            node.put("feature_level", status == null ? null : status.getFeatureLevel());
+            node.put("supported_feature_level", status == null ? null : status.getSupportedFeatureLevel());
+            node.set("tls", status == null ? null : tls(status.getTls()));
+            node.put("access", status == null ? null : EnumNames.lowerCase(status.getAccessMode()));
         }
         if (!report.replicas().equals(ReplicaSetReport.NONE)) {
             ArrayNode replicas = json.putArray("replicas");
@@ -56,49 +108,27 @@ public final class NodeStatusJson {
         return json;
     }
 
-    /** Returns the entry of one node in the output of {@code status}. */
-    public static ObjectNode of(String address, NodeStatus status, boolean repairing) {
+    /** Returns the entry of one node in the output of {@code status}. It has the fields of the message, except where the keys differ. */
+    public static ObjectNode of(String address, StatusResponse status) {
         ObjectNode json = WriteResultJson.empty();
-        AnswerHeader header = status.header();
+        KEY_ORDER.forEach(json::putNull);
+        json.setAll(MessageJson.of(status).remove(OMITTED_FIELDS));
+        ResponseHeader header = status.getHeader();
         json.put("address", address);
-        json.put("id", header.nodeId());
-        json.put("cluster", header.clusterId());
-        json.put("role", header.role().name().toLowerCase(Locale.ROOT));
-        json.put("leader", header.leaderId().isEmpty() ? null : header.leaderId());
-        json.put("ready", status.ready());
-        json.put("not_ready_reason", status.ready() ? null : status.notReadyReason());
-        json.put("version", status.version());
-        json.put("feature_level", status.featureLevel());
-        json.put("supported_feature_level", status.supportedFeatureLevel());
-        json.put("uptime_millis", status.uptime().toMillis());
-        json.put("term", status.term());
-        json.put("log_index", header.logIndex());
-        json.put("commit_index", status.commitIndex());
-        json.put("snapshot_index", status.snapshotIndex());
-        json.put("disk_slow_millis", status.diskSlow().toMillis());
-        json.put("repairing", repairing);
-        json.put("revision", header.revision());
-        json.put("digest", status.stateDigest());
-        json.put("registry_time_millis", header.registryTimeMillis());
-        json.put("services", status.services());
-        json.put("instances", status.instances());
-        json.put("leases", status.leases());
-        status.heldServices().forEach(json.putArray("held_services")::add);
-        StateAgreement agreement = status.agreement();
-        json.put("compared_index", agreement.comparedIndex());
-        json.put("agreed_index", agreement.agreedIndex());
-        agreement.notCompared().forEach(json.putArray("not_compared")::add);
-        StateAgreement.Divergence divergence = agreement.divergence();
-        if (divergence == null) {
-            json.putNull("divergence");
-        } else {
-            json.putObject("divergence")
-                    .put("log_index", divergence.logIndex())
-                    .put("digest", divergence.digest())
-                    .put("majority_digest", divergence.majorityDigest().isEmpty() ? null : divergence.majorityDigest());
+        json.put("id", header.getNodeId());
+        json.put("cluster", header.getClusterId());
+        json.put("role", EnumNames.lowerCase(header.getRole()));
+        json.put("leader", header.getLeaderId().isEmpty() ? null : header.getLeaderId());
+        json.put("not_ready_reason", status.getReady() ? null : status.getNotReadyReason());
+        json.put("log_index", header.getLogIndex());
+        json.put("revision", header.getRevision());
+        json.put("digest", status.getStateDigest());
+        json.put("registry_time_millis", header.getRegistryTimeMillis());
+        if (status.hasDivergence() && status.getDivergence().getMajorityDigest().isEmpty()) {
+            json.withObjectProperty("divergence").putNull("majority_digest");
         }
-        json.set("tls", tls(status.tls()));
-        json.put("access", AccessControlFormatter.modeName(status.accessMode()));
+        json.set("tls", tls(status.getTls()));
+        json.put("access", EnumNames.lowerCase(status.getAccessMode()));
         return json;
     }
 
@@ -111,31 +141,31 @@ public final class NodeStatusJson {
     }
 
     private static ObjectNode replica(ReplicaStatusReport replica) {
-        ReadReplica reported = replica.reported();
+        ReplicaStatus reported = replica.reported();
         return WriteResultJson.empty()
                 .put("id", replica.id())
                 .put("grpc", replica.descriptor().grpc())
                 .put("http", replica.descriptor().http())
                 .put("ready", replica.ready())
                 .put("not_ready_reason", replica.ready() ? null : replica.problem())
-                .put("source", reported == null || reported.sourceId().isEmpty() ? null : reported.sourceId())
-                .put("log_index", reported == null ? null : reported.logIndex())
-                .put("lag_entries", reported == null ? null : reported.lagEntries())
-                .put(
-                        "age_millis",
-                        reported == null
-                                ? null
-                                : reported.age().map(Duration::toMillis).orElse(null))
-                .put("connections", reported == null ? null : reported.connections())
-                .put("watches", reported == null ? null : reported.watches())
-                .put("version", reported == null ? null : reported.version());
+                .put("source", reported == null || reported.getSourceId().isEmpty() ? null : reported.getSourceId())
+                .put("log_index", reported == null ? null : reported.getLogIndex())
+                .put("lag_entries", reported == null ? null : reported.getLagEntries())
+                .put("age_millis", reported == null || !reported.hasAgeMillis() ? null : reported.getAgeMillis())
+                .put("connections", reported == null ? null : reported.getConnections())
+                .put("watches", reported == null ? null : reported.getWatches())
+                .put("version", reported == null ? null : reported.getVersion());
     }
 
     /** Formats the TLS status. The expiry key has no {@code _at_millis} suffix, because that suffix is reserved for registry time. */
     private static ObjectNode tls(TlsStatus tls) {
         return WriteResultJson.empty()
-                .put("mode", tls.mode().name().toLowerCase(Locale.ROOT))
-                .put("certificate_expires_at", Objects.toString(tls.certificateExpiresAt(), null))
-                .put("plaintext_beyond_loopback", tls.plaintextBeyondLoopback());
+                .put("mode", EnumNames.lowerCase(tls.getMode()))
+                .put(
+                        "certificate_expires_at",
+                        TlsStatusFormatter.findExpiry(tls)
+                                .map(Instant::toString)
+                                .orElse(null))
+                .put("plaintext_beyond_loopback", tls.getPlaintextBeyondLoopback());
     }
 }

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.ClusterResult;
-import io.serviceregistry.client.NamespaceSummary;
 import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServiceSummary;
+import io.serviceregistry.proto.v1.NamespaceSummary;
 import java.util.List;
 
 /** Formats the results of {@code discover}, {@code services} and {@code namespaces} as JSON. */
@@ -25,6 +25,8 @@ public final class ServiceJson {
         json.put("spilled_over", found.spilledOver());
         json.put("next_page_token", found.hasNext() ? found.nextPageToken() : null);
         found.whyEmpty().ifPresent(reason -> json.put("empty_reason", reason.name()));
+        found.otherNamespaces()
+                .forEach(other -> json.withArrayProperty("other_namespaces").add(other));
         ArrayNode instances = json.putArray("instances");
         found.instances().forEach(instance -> instances.add(InstanceJson.of(instance)));
         return json;
@@ -71,15 +73,7 @@ public final class ServiceJson {
     public static ObjectNode namespaces(AnswerHeader header, List<NamespaceSummary> summaries) {
         ObjectNode json = putHeader(WriteResultJson.empty(), header);
         ArrayNode list = json.putArray("namespaces");
-        for (NamespaceSummary summary : summaries) {
-            list.addObject()
-                    .put("namespace", summary.namespace())
-                    .put("services", summary.services())
-                    .put("impaired_services", summary.impairedServices())
-                    .put("held_services", summary.heldServices())
-                    .put("total", summary.total())
-                    .put("healthy", summary.healthy());
-        }
+        summaries.forEach(summary -> list.add(MessageJson.of(summary)));
         return json;
     }
 }

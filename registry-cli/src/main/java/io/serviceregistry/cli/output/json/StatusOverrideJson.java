@@ -2,11 +2,13 @@ package io.serviceregistry.cli.output.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.output.ListedOverrides;
 import io.serviceregistry.client.AnswerHeader;
-import io.serviceregistry.client.DrainPage;
+import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.InstanceSelection;
 import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.StatusOverride;
+import io.serviceregistry.proto.v1.Override;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +17,7 @@ public final class StatusOverrideJson {
     private StatusOverrideJson() {}
 
     /** Returns the output of {@code override list}. */
-    public static ObjectNode of(AnswerHeader header, List<DrainPage.Entry> overrides) {
+    public static ObjectNode of(AnswerHeader header, List<Override> overrides) {
         ObjectNode json = WriteResultJson.empty();
         json.put("revision", header.revision());
         json.put("log_index", header.logIndex());
@@ -23,8 +25,14 @@ public final class StatusOverrideJson {
         json.put("registry_time_millis", header.registryTimeMillis());
         ArrayNode list = json.putArray("overrides");
         overrides.forEach(override -> {
-            ObjectNode entry = common(override);
-            override.exceptServices().forEach(entry.putArray("except_services")::add);
+            ObjectNode entry = common(
+                    ListedOverrides.selection(override),
+                    ListedOverrides.status(override),
+                    override.getReason(),
+                    override.getOwner(),
+                    override.getSetBy(),
+                    override.getExpiresAtMillis());
+            ListedOverrides.exceptServices(override).forEach(entry.putArray("except_services")::add);
             list.add(entry);
         });
         return json;
@@ -34,24 +42,29 @@ public final class StatusOverrideJson {
         if (override == null) {
             return null;
         }
-        return common(new DrainPage.Entry(
-                        InstanceSelection.of(override.scope()),
-                        override.status(),
-                        override.reason(),
-                        override.owner(),
-                        override.expiresAtMillis(),
-                        List.of())
-                .withSetBy(override.setBy()));
+        return common(
+                InstanceSelection.of(override.scope()),
+                override.status(),
+                override.reason(),
+                override.owner(),
+                override.setBy(),
+                override.expiresAtMillis());
     }
 
-    private static ObjectNode common(DrainPage.Entry override) {
+    private static ObjectNode common(
+            InstanceSelection selection,
+            EffectiveStatus status,
+            String reason,
+            String owner,
+            String setBy,
+            long expiresAtMillis) {
         ObjectNode json = WriteResultJson.empty();
-        json.set("scope", scope(override.selection()));
-        json.put("status", override.status().name());
-        json.put("reason", override.reason());
-        json.put("owner", override.owner());
-        json.put("set_by", override.setBy().isEmpty() ? null : override.setBy());
-        json.put("expires_at_millis", override.expiresAtMillis() == 0 ? null : override.expiresAtMillis());
+        json.set("scope", scope(selection));
+        json.put("status", status.name());
+        json.put("reason", reason);
+        json.put("owner", owner);
+        json.put("set_by", setBy.isEmpty() ? null : setBy);
+        json.put("expires_at_millis", expiresAtMillis == 0 ? null : expiresAtMillis);
         return json;
     }
 

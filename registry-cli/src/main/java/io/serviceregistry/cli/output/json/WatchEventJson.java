@@ -2,6 +2,7 @@ package io.serviceregistry.cli.output.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.output.HealthyCounts;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceChanges;
 import io.serviceregistry.client.InstanceEvent;
@@ -21,6 +22,9 @@ public final class WatchEventJson {
         ObjectNode line = WriteResultJson.empty();
         ObjectNode synced = line.putObject("synced");
         synced.put("revision", watched.revision());
+        synced.put(
+                "healthy",
+                watched.instances().values().stream().filter(Instance::healthy).count());
         ArrayNode instances = synced.putArray("instances");
         watched.all().forEach(instance -> instances.add(InstanceJson.of(instance)));
         return line;
@@ -47,8 +51,9 @@ public final class WatchEventJson {
                 .put("stale", stale);
     }
 
-    /** Returns one {@code event} object per change. */
-    public static List<ObjectNode> changes(InstanceChanges changes) {
+    /** Returns one {@code event} object per change. {@code current} has the instances after all of them. */
+    public static List<ObjectNode> changes(InstanceChanges changes, WatchedInstances current) {
+        HealthyCounts healthy = new HealthyCounts(current);
         List<ObjectNode> lines = new ArrayList<>();
         for (InstanceEvent event : changes.events()) {
             ObjectNode line = WriteResultJson.empty();
@@ -63,6 +68,7 @@ public final class WatchEventJson {
             json.put("from_revision", changes.fromRevision());
             json.put("to_revision", changes.toRevision());
             json.put("coalesced", changes.coalesced());
+            json.put("healthy", healthy.ofServiceOf(event.key()));
             Instance instance = event.instance();
             json.set("instance", instance == null ? null : InstanceJson.of(instance));
             lines.add(line);

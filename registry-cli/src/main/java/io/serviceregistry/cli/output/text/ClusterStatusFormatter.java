@@ -11,7 +11,7 @@ import io.serviceregistry.cli.output.ColorMode;
 import io.serviceregistry.cli.output.TerminalColorRole;
 import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.TextTable.Cell;
-import io.serviceregistry.client.StateAgreement;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -89,19 +89,19 @@ public final class ClusterStatusFormatter {
 
     /** Returns the cell that shows the last log index at which the member passed the cluster's consistency check. */
     private static Cell agreed(MemberStatusReport member) {
-        if (member.status() == null) {
+        StatusResponse status = member.status();
+        if (status == null) {
             return Cell.of("-");
         }
-        StateAgreement agreement = member.status().agreement();
-        if (agreement.divergence() != null) {
-            return new Cell("differs at " + agreement.divergence().logIndex(), TerminalColorRole.BAD);
+        if (status.hasDivergence()) {
+            return new Cell("differs at " + status.getDivergence().getLogIndex(), TerminalColorRole.BAD);
         }
-        String agreed = agreement.agreedIndex() == 0 ? "never" : Long.toString(agreement.agreedIndex());
-        boolean wasSkipped = agreement.notCompared().contains(member.id())
-                && agreement.comparedIndex()
-                        > agreement.agreedIndex(); // a partitioned node reports an older comparison
+        String agreed = status.getAgreedIndex() == 0 ? "never" : Long.toString(status.getAgreedIndex());
+        boolean wasSkipped = status.getNotComparedList().contains(member.id())
+                && status.getComparedIndex()
+                        > status.getAgreedIndex(); // a partitioned node reports an older comparison
         return wasSkipped
-                ? new Cell(agreed + ", not at " + agreement.comparedIndex(), TerminalColorRole.ATTENTION)
+                ? new Cell(agreed + ", not at " + status.getComparedIndex(), TerminalColorRole.ATTENTION)
                 : Cell.of(agreed);
     }
 

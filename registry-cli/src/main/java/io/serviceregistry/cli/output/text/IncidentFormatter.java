@@ -5,87 +5,87 @@ import static io.serviceregistry.cli.output.text.InstanceFormatter.orDash;
 import io.serviceregistry.cli.output.HumanDuration;
 import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.TextTable;
-import io.serviceregistry.client.HistoryEntry;
-import io.serviceregistry.client.HistorySearchPage;
-import io.serviceregistry.client.HoldPage;
-import io.serviceregistry.client.InstanceKey;
-import io.serviceregistry.client.LossPage;
+import io.serviceregistry.cli.text.EnumNames;
+import io.serviceregistry.proto.v1.HistoryEntry;
+import io.serviceregistry.proto.v1.Hold;
+import io.serviceregistry.proto.v1.InstanceKey;
+import io.serviceregistry.proto.v1.LostInstance;
+import io.serviceregistry.proto.v1.MassExpiry;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Formats the change history, lost instances and self-preservation as human-readable text. Times are in UTC, with the suffix Z. */
 public final class IncidentFormatter {
     private IncidentFormatter() {}
 
     /** Returns the table of changes. If {@code qualified}, each instance is shown with its namespace and service. */
-    public static TextTable history(List<HistorySearchPage.Match> matches, boolean qualified) {
+    public static TextTable history(List<HistoryEntry> entries, boolean qualified) {
         TextTable table =
                 new TextTable("WHEN", "REVISION", "INSTANCE", "CHANGE", "BY", "FROM", "ZONE", "ENDPOINT", "DETAIL");
-        for (HistorySearchPage.Match match : matches) {
-            HistoryEntry entry = match.change();
+        for (HistoryEntry entry : entries) {
             table.row(
-                    time(entry.at()),
-                    entry.revision(),
-                    (qualified ? service(match.key()) + '/' : "") + entry.instanceId(),
-                    entry.reason().name(),
+                    entry.getWallMillis() == 0 ? "-" : time(entry.getWallMillis()),
+                    entry.getRevision(),
+                    (qualified ? entry.getNamespace() + '/' + entry.getService() + '/' : "") + entry.getInstanceId(),
+                    EnumNames.upperCase(entry.getReason()),
                     author(entry),
-                    orDash(entry.address()),
-                    orDash(match.zone()),
-                    orDash(match.endpoint()),
-                    orDash(entry.detail()));
+                    orDash(entry.getAddress()),
+                    orDash(entry.getZone()),
+                    orDash(entry.getEndpoint()),
+                    orDash(entry.getDetail()));
         }
         return table;
     }
 
     private static String author(HistoryEntry entry) {
-        if (!entry.user().isEmpty()) {
-            return entry.user();
+        if (!entry.getUser().isEmpty()) {
+            return entry.getUser();
         }
-        return entry.caller().isEmpty() ? "the registry" : entry.caller();
+        return entry.getCaller().isEmpty() ? "the registry" : entry.getCaller();
     }
 
-    public static String massExpiry(LossPage.MassExpiry expiry) {
-        return TerminalEscaper.escape(
-                "Mass expiry: " + expiry.summary() + ", from " + time(expiry.first()) + " to " + time(expiry.last()));
+    public static String massExpiry(MassExpiry expiry) {
+        return TerminalEscaper.escape("Mass expiry: " + expiry.getSummary() + ", from "
+                + time(expiry.getFirstAtUnixMillis()) + " to " + time(expiry.getLastAtUnixMillis()));
     }
 
-    public static TextTable losses(List<LossPage.Loss> losses) {
+    public static TextTable losses(List<LostInstance> losses) {
         TextTable table = new TextTable("WHEN", "SERVICE", "INSTANCE", "ZONE", "ENDPOINT", "CAUSE", "STATE");
-        for (LossPage.Loss loss : losses) {
+        for (LostInstance loss : losses) {
             table.row(
-                    time(loss.at()),
-                    service(loss.key()),
-                    loss.key().instanceId(),
-                    orDash(loss.zone()),
-                    orDash(loss.endpoint()),
-                    loss.leaseExpired() ? "lease" : "check",
-                    loss.removed() ? "removed" : loss.held() ? "held" : "expired");
+                    time(loss.getLostAtUnixMillis()),
+                    service(loss.getKey()),
+                    loss.getKey().getInstanceId(),
+                    orDash(loss.getZone()),
+                    orDash(loss.getEndpoint()),
+                    loss.getCrashed() ? "crash" : loss.getLeaseExpired() ? "lease" : "check",
+                    loss.getRemoved() ? "removed" : loss.getHeld() ? "held" : "expired");
         }
         return table;
     }
 
-    public static TextTable holds(List<HoldPage.Hold> holds) {
+    public static TextTable holds(List<Hold> holds) {
         TextTable table = new TextTable("SERVICE", "REMAINING", "HELD", "LIVE", "NEEDED", "ZONES");
-        for (HoldPage.Hold hold : holds) {
+        for (Hold hold : holds) {
             table.row(
-                    hold.namespace() + '/' + hold.service(),
-                    HumanDuration.format(hold.remaining()),
-                    hold.held(),
-                    hold.live(),
-                    hold.minLive() == 0 ? "all" : Integer.toString(hold.minLive()),
-                    hold.zones().stream().map(InstanceFormatter::orDash).collect(Collectors.joining(",")));
+                    hold.getNamespace() + '/' + hold.getService(),
+                    HumanDuration.format(Duration.ofMillis(hold.getRemainingMillis())),
+                    hold.getHeldInstances(),
+                    hold.getLiveInstances(),
+                    hold.getMinLiveInstances() == 0 ? "all" : Integer.toString(hold.getMinLiveInstances()),
+                    hold.getZonesList().stream().map(InstanceFormatter::orDash).collect(Collectors.joining(",")));
         }
         return table;
     }
 
     private static String service(InstanceKey key) {
-        return key.namespace() + '/' + key.service();
+        return key.getNamespace() + '/' + key.getService();
     }
 
-    private static String time(@Nullable Instant time) {
-        return time == null ? "-" : time.truncatedTo(ChronoUnit.SECONDS).toString();
+    private static String time(long unixMillis) {
+        return Instant.ofEpochMilli(unixMillis).truncatedTo(ChronoUnit.SECONDS).toString();
     }
 }

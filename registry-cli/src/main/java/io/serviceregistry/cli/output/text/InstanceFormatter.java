@@ -10,12 +10,14 @@ import io.serviceregistry.client.Check;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.Probe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Formats instances as human-readable text. */
@@ -34,10 +36,24 @@ public final class InstanceFormatter {
                     firstEndpoint(instance),
                     orDash(instance.spec().zone()),
                     instance.spec().weight(),
-                    orDash(String.join(",", instance.spec().tags())),
+                    orDash(String.join(",", tags(instance.spec()))),
                     instance.leaseId(),
                     remaining(instance),
                     instance.lapses());
+        }
+        return table;
+    }
+
+    /** Returns a table of instances of several services, with the time since each was registered. */
+    public static TextTable ages(List<Instance> instances, Function<Instance, Duration> age) {
+        TextTable table = new TextTable("SERVICE", "ID", "STATUS", "ENDPOINT", "AGE");
+        for (Instance instance : instances) {
+            table.row(
+                    instance.key().namespace() + '/' + instance.key().service(),
+                    instance.key().instanceId(),
+                    new Cell(statusLabel(instance), tone(instance.status())),
+                    firstEndpoint(instance),
+                    HumanDuration.format(age.apply(instance)));
         }
         return table;
     }
@@ -67,6 +83,12 @@ public final class InstanceFormatter {
                                 ? ""
                                 : ", by override; declared " + instance.declaredWeight())));
         lines.add(labelled("tags", orDash(String.join(", ", instance.spec().tags()))));
+        for (String tag : instance.spec().exclusiveTags()) {
+            lines.add(labelled("claim", tag + (instance.spec().tags().contains(tag) ? ": held" : ": not held")));
+        }
+        for (String tag : instance.spec().withheldTags()) {
+            lines.add(labelled("withheld", tag + ": the service uses it as an exclusive tag"));
+        }
         for (Map.Entry<String, String> pair : instance.spec().metadata().entrySet()) {
             lines.add(labelled("metadata", pair.getKey() + "=" + pair.getValue()));
         }
@@ -78,6 +100,16 @@ public final class InstanceFormatter {
         lines.add(labelled("registered", "at revision " + instance.registeredRevision()));
         lines.add(labelled("modified", "at revision " + instance.modifiedRevision() + ": " + instance.reason()));
         return lines;
+    }
+
+    /** Returns the tags, with a note on each that the instance holds exclusively, only claims, or lacks because others claim it. */
+    private static List<String> tags(InstanceSpec spec) {
+        List<String> tags = new ArrayList<>(spec.tags());
+        tags.removeAll(spec.exclusiveTags());
+        spec.exclusiveTags()
+                .forEach(tag -> tags.add(tag + (spec.tags().contains(tag) ? " (exclusive)" : " (waiting)")));
+        spec.withheldTags().forEach(tag -> tags.add(tag + " (withheld)"));
+        return tags;
     }
 
     private static List<String> check(Check check, long nowMillis) {
@@ -120,7 +152,8 @@ public final class InstanceFormatter {
     private static String statusCause(Instance instance) {
         if (instance.status() == EffectiveStatus.LAPSED) {
             return instance.held()
-                    ? ", held by self-preservation: returned as if healthy"
+                    ? ", held by self-preservation: "
+                            + (instance.healthy() ? "gets calls, because no instance is live" : "gets no calls")
                     : ", the lease was not renewed";
         }
         if (instance.status().name().equals(instance.spec().status().name())) {

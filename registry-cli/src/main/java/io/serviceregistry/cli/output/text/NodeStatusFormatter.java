@@ -4,11 +4,12 @@ import io.serviceregistry.cli.output.HumanDuration;
 import io.serviceregistry.cli.output.TerminalColorRole;
 import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.TextTable.Cell;
-import io.serviceregistry.client.NodeStatus;
+import io.serviceregistry.cli.text.EnumNames;
+import io.serviceregistry.proto.v1.StatusResponse;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -35,10 +36,10 @@ public final class NodeStatusFormatter {
     private NodeStatusFormatter() {}
 
     /** Returns a table with one row per address. A node that did not respond is shown as not ready. */
-    public static TextTable table(List<String> addresses, Map<String, NodeStatus> statuses, Set<String> denied) {
+    public static TextTable table(List<String> addresses, Map<String, StatusResponse> statuses, Set<String> denied) {
         TextTable table = new TextTable(COLUMNS);
         for (String address : addresses) {
-            NodeStatus status = statuses.get(address);
+            StatusResponse status = statuses.get(address);
             if (status == null) {
                 Object[] row = new Object[COLUMNS.length];
                 Arrays.fill(row, "-");
@@ -50,17 +51,17 @@ public final class NodeStatusFormatter {
             }
             table.row(
                     address,
-                    status.header().nodeId(),
-                    status.header().role().name().toLowerCase(Locale.ROOT),
+                    status.getHeader().getNodeId(),
+                    EnumNames.lowerCase(status.getHeader().getRole()),
                     ready(status),
-                    status.term(),
-                    status.header().logIndex(),
-                    status.header().revision(),
-                    status.services(),
-                    status.instances(),
-                    status.leases(),
-                    HumanDuration.format(status.uptime()),
-                    status.version(),
+                    status.getTerm(),
+                    status.getHeader().getLogIndex(),
+                    status.getHeader().getRevision(),
+                    status.getServices(),
+                    status.getInstances(),
+                    status.getLeases(),
+                    HumanDuration.format(Duration.ofMillis(status.getUptimeMillis())),
+                    status.getVersion(),
                     level(status));
         }
         return table;
@@ -75,18 +76,21 @@ public final class NodeStatusFormatter {
     }
 
     /** Returns a cell with the active feature level, followed by the node's highest supported level if that is higher. */
-    static Cell level(NodeStatus status) {
-        return status.supportedFeatureLevel() > status.featureLevel()
-                ? new Cell(status.featureLevel() + " of " + status.supportedFeatureLevel(), TerminalColorRole.ATTENTION)
-                : Cell.of(Integer.toString(status.featureLevel()));
+    static Cell level(StatusResponse status) {
+        return status.getSupportedFeatureLevel() > status.getFeatureLevel()
+                ? new Cell(
+                        status.getFeatureLevel() + " of " + status.getSupportedFeatureLevel(),
+                        TerminalColorRole.ATTENTION)
+                : Cell.of(Integer.toString(status.getFeatureLevel()));
     }
 
-    private static Cell ready(NodeStatus status) {
-        if (!status.ready()) {
-            return new Cell("no: " + status.notReadyReason(), TerminalColorRole.BAD);
+    private static Cell ready(StatusResponse status) {
+        if (!status.getReady()) {
+            return new Cell("no: " + status.getNotReadyReason(), TerminalColorRole.BAD);
         }
-        return status.diskSlow().isZero()
+        Duration diskSlow = Duration.ofMillis(status.getDiskSlowMillis());
+        return diskSlow.isZero()
                 ? new Cell("yes", TerminalColorRole.GOOD)
-                : new Cell("yes, disk slow for " + HumanDuration.format(status.diskSlow()), TerminalColorRole.BAD);
+                : new Cell("yes, disk slow for " + HumanDuration.format(diskSlow), TerminalColorRole.BAD);
     }
 }

@@ -7,7 +7,8 @@ import io.serviceregistry.cli.output.Terminal;
 import io.serviceregistry.cli.output.TerminalColorRole;
 import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.TextTable.Cell;
-import io.serviceregistry.client.ReadReplica;
+import io.serviceregistry.proto.v1.ReplicaStatus;
+import java.time.Duration;
 
 /** Formats the status of read replicas as human-readable text. */
 public final class ReplicaStatusFormatter {
@@ -30,18 +31,18 @@ public final class ReplicaStatusFormatter {
         TextTable table =
                 new TextTable("REPLICA", "GRPC", "SOURCE", "LAG", "AGE", "CONNECTIONS", "WATCHES", "VERSION", "READY");
         for (ReplicaStatusReport replica : replicas.all()) {
-            ReadReplica reported = replica.reported();
+            ReplicaStatus reported = replica.reported();
             table.row(
                     replica.id(),
                     replica.descriptor().grpc(),
-                    reported == null || reported.sourceId().isEmpty() ? "-" : reported.sourceId(),
-                    reported == null ? "-" : reported.lagEntries(),
-                    reported == null
+                    reported == null || reported.getSourceId().isEmpty() ? "-" : reported.getSourceId(),
+                    reported == null ? "-" : reported.getLagEntries(),
+                    reported == null || !reported.hasAgeMillis()
                             ? "-"
-                            : reported.age().map(HumanDuration::format).orElse("-"),
-                    reported == null ? "-" : reported.connections(),
-                    reported == null ? "-" : reported.watches(),
-                    reported == null ? "-" : reported.version(),
+                            : HumanDuration.format(Duration.ofMillis(reported.getAgeMillis())),
+                    reported == null ? "-" : reported.getConnections(),
+                    reported == null ? "-" : reported.getWatches(),
+                    reported == null ? "-" : reported.getVersion(),
                     replica.ready()
                             ? new Cell("yes", TerminalColorRole.GOOD)
                             : new Cell("no: " + replica.problem(), TerminalColorRole.BAD));

@@ -8,9 +8,10 @@ import io.serviceregistry.cli.output.TextTable.Cell;
 import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.ClusterResult;
 import io.serviceregistry.client.EmptyReason;
-import io.serviceregistry.client.NamespaceSummary;
 import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServiceSummary;
+import io.serviceregistry.internal.ServiceName;
+import io.serviceregistry.proto.v1.NamespaceSummary;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -57,8 +58,8 @@ public final class ServiceFormatter {
             line.append("; SPILLED OVER: too few healthy instances in the zone, so all zones are listed");
         }
         if (found.held()) {
-            line.append("; HELD: self-preservation returns expired instances as if healthy, see 'registryctl hold"
-                    + " release'");
+            line.append("; HELD: self-preservation retains expired instances, which get calls if none is live; see"
+                    + " 'registryctl hold release'");
         }
         return line.toString();
     }
@@ -77,11 +78,13 @@ public final class ServiceFormatter {
         String why = switch (reason) {
             case NO_SUCH_SERVICE -> "no instance is registered under that name";
             case ALL_LAPSED -> "every instance's lease has expired";
-            case ALL_DRAINING -> "every live instance is draining or out of service";
-            case FILTERED_OUT -> "there are instances, but none passes the filter; see --all";
+            case ALL_DRAINING -> "every live instance that matches is draining or out of service";
+            case FILTERED_OUT ->
+                "there are instances, but none matches the selector and the health filter; try --all without a selector";
             case UNRECOGNIZED -> "the registry returned a reason that this version of registryctl does not recognize";
         };
-        return "No instances of " + found.service() + ": " + why + ".";
+        return "No instances of " + found.service() + ": " + why
+                + ServiceName.elsewhere(found.service(), found.otherNamespaces()) + ".";
     }
 
     public static TextTable services(List<ServiceSummary> services) {
@@ -101,15 +104,19 @@ public final class ServiceFormatter {
     }
 
     public static TextTable namespaces(List<NamespaceSummary> namespaces) {
-        TextTable table = new TextTable("NAMESPACE", "SERVICES", "NOT HEALTHY", "HELD", "HEALTHY", "TOTAL");
+        TextTable table = new TextTable(
+                "NAMESPACE", "SERVICES", "NOT HEALTHY", "HELD", "HEALTHY", "TOTAL", "KEYS", "SESSIONS", "OVERRIDES");
         for (NamespaceSummary each : namespaces) {
             table.row(
-                    each.namespace(),
-                    each.services(),
-                    warnIfNonZero(each.impairedServices()),
-                    warnIfNonZero(each.heldServices()),
-                    healthyCount(each.healthy()),
-                    each.total());
+                    each.getNamespace() + (each.getClosed() ? " (closed)" : ""),
+                    each.getServices(),
+                    warnIfNonZero(each.getImpairedServices()),
+                    warnIfNonZero(each.getHeldServices()),
+                    each.getTotal() == 0 ? 0 : healthyCount(each.getHealthy()),
+                    each.getTotal(),
+                    each.getKeys(),
+                    each.getSessions(),
+                    each.getOverrides());
         }
         return table;
     }

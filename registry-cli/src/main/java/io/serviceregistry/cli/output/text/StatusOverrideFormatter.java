@@ -1,17 +1,19 @@
 package io.serviceregistry.cli.output.text;
 
 import io.serviceregistry.cli.output.HumanDuration;
+import io.serviceregistry.cli.output.ListedOverrides;
 import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.TextTable.Cell;
 import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.Drain;
-import io.serviceregistry.client.DrainPage;
-import io.serviceregistry.client.OverrideAnswer;
+import io.serviceregistry.client.DrainEffect;
+import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.StatusOverride;
 import io.serviceregistry.client.TrafficShiftPage;
 import io.serviceregistry.client.WeightOverride;
+import io.serviceregistry.proto.v1.Override;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,16 +23,17 @@ import java.util.List;
 public final class StatusOverrideFormatter {
     private StatusOverrideFormatter() {}
 
-    public static TextTable table(List<DrainPage.Entry> overrides, long registryTimeMillis) {
+    public static TextTable table(List<Override> overrides, long registryTimeMillis) {
         TextTable table = new TextTable("SCOPE", "STATUS", "OWNER", "SET BY", "ENDS", "REASON");
-        for (DrainPage.Entry override : overrides) {
+        for (Override override : overrides) {
+            EffectiveStatus status = ListedOverrides.status(override);
             table.row(
-                    override.selection() + except(override.exceptServices()),
-                    new Cell(override.status().name(), InstanceFormatter.tone(override.status())),
-                    InstanceFormatter.orDash(override.owner()),
-                    InstanceFormatter.orDash(override.setBy()),
-                    expiresIn(override.expiresAtMillis(), registryTimeMillis),
-                    InstanceFormatter.orDash(override.reason()));
+                    ListedOverrides.selection(override) + except(ListedOverrides.exceptServices(override)),
+                    new Cell(status.name(), InstanceFormatter.tone(status)),
+                    InstanceFormatter.orDash(override.getOwner()),
+                    InstanceFormatter.orDash(override.getSetBy()),
+                    expiresIn(override.getExpiresAtMillis(), registryTimeMillis),
+                    InstanceFormatter.orDash(override.getReason()));
         }
         return table;
     }
@@ -54,16 +57,18 @@ public final class StatusOverrideFormatter {
     }
 
     /** Returns the message that confirms an override. It warns if the scope has no instances, which usually indicates a typo. */
-    public static List<String> set(Drain drain, Duration lifetime, OverrideAnswer response, boolean dryRun) {
+    public static List<String> set(Drain drain, DrainEffect effect, boolean dryRun) {
+        Duration lifetime = effect.expiresAfter();
         List<String> lines = new ArrayList<>();
         lines.add(TerminalEscaper.escape("Override of " + drain.selection() + except(drain.exceptServices()) + ": "
                 + drain.status() + (lifetime.isZero() ? "" : " for " + HumanDuration.format(lifetime))
-                + outcome(response.header(), response.registered().orElse(0), dryRun)));
-        if (drain.expiresAfter() == null && !lifetime.isZero()) {
-            lines.add(
-                    "The override of a host ends by default, because another machine may get its address. --for sets the time.");
+                + outcome(effect.header(), effect.registered(), dryRun)));
+        if (drain.expiresAfter() == null && !drain.selection().host().isEmpty()) {
+            lines.add("The override of a host ends "
+                    + (lifetime.isZero() ? "4h after its last instance has left" : "by default")
+                    + ", because another machine may get its address. --for sets the time.");
         }
-        if (response.registered().orElse(1) == 0) {
+        if (effect.registered() == 0) {
             lines.add("No instance matches yet: the override applies to instances that register later.");
         }
         return lines;

@@ -4,15 +4,16 @@ import io.serviceregistry.cli.cluster.ClusterStatusReport;
 import io.serviceregistry.cli.cluster.MemberStatusReport;
 import io.serviceregistry.cli.output.ColorMode;
 import io.serviceregistry.cli.output.TerminalColorRole;
-import io.serviceregistry.client.TlsMode;
-import io.serviceregistry.client.TlsStatus;
+import io.serviceregistry.cli.text.EnumNames;
+import io.serviceregistry.proto.v1.TlsMode;
+import io.serviceregistry.proto.v1.TlsStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -27,21 +28,19 @@ public final class TlsStatusFormatter {
         Map<String, TlsStatus> nodes = new LinkedHashMap<>();
         for (MemberStatusReport member : report.members()) {
             if (member.status() != null) {
-                nodes.put(member.id(), member.status().tls());
+                nodes.put(member.id(), member.status().getTls());
             }
         }
         List<String> lines = new ArrayList<>();
-        if (nodes.values().stream().anyMatch(tls -> tls.mode() != TlsMode.OFF)) {
+        if (nodes.values().stream().anyMatch(tls -> tls.getMode() != TlsMode.TLS_MODE_OFF)) {
             lines.add(nodes.entrySet().stream()
                     .map(node -> node.getKey() + ' ' + summary(node.getValue(), now))
                     .collect(Collectors.joining(", ", "TLS: ", ".")));
         }
         String warning = style.paint(TerminalColorRole.ATTENTION, "Warning") + ": ";
         Instant soon = now.plus(EXPIRY_WARNING);
-        String expiring = ids(
-                nodes,
-                tls -> tls.certificateExpiresAt() != null
-                        && tls.certificateExpiresAt().isBefore(soon));
+        String expiring =
+                ids(nodes, tls -> findExpiry(tls).filter(soon::isAfter).isPresent());
         if (!expiring.isEmpty()) {
             lines.add(warning + "certificates with less than " + EXPIRY_WARNING.toDays() + " days left: " + expiring
                     + ". Renew the certificate or its CA; the node's log names the one that expires.");
@@ -49,9 +48,15 @@ public final class TlsStatusFormatter {
         return lines;
     }
 
+    /** Returns the earliest expiry of a node's certificate and its CA certificates, or empty if it has no certificate. */
+    public static Optional<Instant> findExpiry(TlsStatus tls) {
+        long millis = tls.getCertificateExpiresAtMillis();
+        return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
+    }
+
     private static String summary(TlsStatus tls, Instant now) {
-        String mode = tls.mode().name().toLowerCase(Locale.ROOT);
-        Instant expiry = tls.certificateExpiresAt();
+        String mode = EnumNames.lowerCase(tls.getMode());
+        Instant expiry = findExpiry(tls).orElse(null);
         if (expiry == null) {
             return mode;
         }

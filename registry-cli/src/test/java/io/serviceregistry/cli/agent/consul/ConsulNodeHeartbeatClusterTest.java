@@ -92,15 +92,15 @@ class ConsulNodeHeartbeatClusterTest {
     void agentsWithoutALeaseDoNotRetryTogether() {
         clock.sleep(Duration.ofMillis(123));
 
-        assertThat(new ConsulNodeHeartbeat(upstream, clock, DEFAULT_TTL).pause())
+        assertThat(new ConsulNodeHeartbeat(upstream, "", clock, DEFAULT_TTL).pause())
                 .isEqualTo(Duration.ofSeconds(2));
     }
 
     private ConsulNodeHeartbeat accepted(Duration ttl) {
         var options = new ConsulAgentOptions(List.of(), "h1", "", ttl, folder, false, false, List.of());
-        var heartbeat = new ConsulNodeHeartbeat(upstream, clock, ttl);
+        var heartbeat = new ConsulNodeHeartbeat(upstream, "", clock, ttl);
         await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> assertThat(heartbeat.send(options.readConfig(), "127.0.0.1"))
+                .untilAsserted(() -> assertThat(heartbeat.send(options.readConfig(), "127.0.0.1", ""))
                         .get()
                         .matches(ConsulReply::isOk));
         return heartbeat;

@@ -6,11 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.serviceregistry.cli.agent.api.AgentListenAddresses;
+import io.serviceregistry.cli.agent.api.AgentListener;
 import io.serviceregistry.cli.agent.check.AgentCheckRunner;
 import io.serviceregistry.cli.agent.consul.api.ConsulProxyServer;
 import io.serviceregistry.cli.agent.consul.upstream.AgentIdentity;
@@ -51,7 +48,8 @@ class SlowRegistryIntegrationTest {
     private static final Duration SLOW = Duration.ofSeconds(4);
 
     private final ManualClock cacheClock = new ManualClock();
-    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final AgentListener listener = new AgentListener(
+            "Consul API", "consul-api", new AgentListenAddresses("--consul-bind", List.of(), List.of()), line -> {});
     private final ExecutorService handlers = Executors.newCachedThreadPool();
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -73,16 +71,15 @@ class SlowRegistryIntegrationTest {
         registry.setExecutor(handlers);
         registry.start();
         String address = "127.0.0.1:" + registry.getAddress().getPort();
-        EventLoop loop = loops.next();
-        ConsulUpstream upstream = new ConsulUpstream(loop, cacheClock, new AgentIdentity(null, null, null), "h1");
+        ConsulUpstream upstream =
+                new ConsulUpstream(listener.loop(), cacheClock, new AgentIdentity(null, null, null), "h1");
         var options =
                 new ConsulAgentOptions(List.of(), "h1", "", Duration.ofMinutes(5), folder, false, false, List.of());
         client = RegistryClient.builder().addresses(address).build();
         checks = new AgentCheckRunner(client, line -> {});
         agent = new ConsulAgent(options, options.readConfig(), upstream, checks, new SystemCliClock(), line -> {});
-        agent.start(new UpstreamNodeFinder(client, List.of(), List.of(address), upstream));
-        var addresses = new AgentListenAddresses("--consul-bind", List.of(), List.of());
-        url = new ConsulProxyServer(loop, addresses, agent, upstream, () -> {}, line -> {}).listen(0);
+        agent.start(new UpstreamNodeFinder(client, List.of(), List.of(address), upstream), 0);
+        url = new ConsulProxyServer(listener, agent, upstream, () -> {}).listen(0);
         await().atMost(Duration.ofMinutes(1)).until(agent::isRegistered);
     }
 
@@ -91,7 +88,7 @@ class SlowRegistryIntegrationTest {
         agent.stop(false);
         checks.close();
         client.close();
-        var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        listener.close();
         registry.stop(0);
         handlers.shutdownNow();
     }

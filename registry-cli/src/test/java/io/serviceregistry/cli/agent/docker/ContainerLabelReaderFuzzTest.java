@@ -52,7 +52,7 @@ class ContainerLabelReaderFuzzTest {
                 getClass(),
                 good,
                 JsonProcessingException.class,
-                text -> ContainerLabelReader.read(json.readTree(text), id -> 1));
+                text -> ContainerLabelReader.read(json.readTree(text), "default", id -> 1));
     }
 
     private static InstanceDefinitionSet read(String lines) {
@@ -60,6 +60,6 @@ class ContainerLabelReaderFuzzTest {
         lines.lines()
                 .map(line -> line.split("=", 2))
                 .forEach(pair -> labels.put("registry." + pair[0], pair[pair.length - 1]));
-        return ContainerLabelReader.read(FakeDockerEngine.listOf(80, labels), id -> 1);
+        return ContainerLabelReader.read(FakeDockerEngine.listOf(80, labels), "default", id -> 1);
     }
 }

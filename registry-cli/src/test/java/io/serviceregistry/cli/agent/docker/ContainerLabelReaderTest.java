@@ -28,7 +28,7 @@ class ContainerLabelReaderTest {
                 .singleElement()
                 .satisfies(web -> {
                     assertThat(web.spec())
-                            .isEqualTo(InstanceSpec.of("web", "0123456789ab", "http://public.example:8080"));
+                            .isEqualTo(InstanceSpec.of("default/web", "0123456789ab", "http://public.example:8080"));
                     assertThat(web.checks())
                             .extracting(CheckDefinition::kind)
                             .containsExactly(new CheckKind.Tcp(new ProbeTarget("127.0.0.1", 80, false, false)));
@@ -118,24 +118,36 @@ class ContainerLabelReaderTest {
         sidecar.putObject("Labels").put("registry.service", "web");
         sidecar.putObject("HostConfig").put("NetworkMode", "container:" + owner);
 
-        assertThat(only(list).spec()).isEqualTo(InstanceSpec.of("web", "f", "http://127.0.0.1:80"));
+        assertThat(only(list).spec()).isEqualTo(InstanceSpec.of("default/web", "f", "http://127.0.0.1:80"));
 
         list.remove(0);
-        assertThat(ContainerLabelReader.read(list, id -> 1).errors())
+        assertThat(ContainerLabelReader.read(list, "default", id -> 1).errors())
                 .singleElement()
                 .asString()
                 .contains("shares the network");
     }
 
     private static InstanceDefinition only(JsonNode list) {
-        InstanceDefinitionSet read = ContainerLabelReader.read(list, id -> 1);
+        InstanceDefinitionSet read = ContainerLabelReader.read(list, "default", id -> 1);
         assertThat(read.errors()).isEmpty();
         assertThat(read.instances()).hasSize(1);
         return read.instances().values().iterator().next();
     }
 
+    @Test
+    void aLabelTakesPrecedenceOverTheNamespaceOfTheAgent() {
+        Map.of("registry.zone", "shop", "registry.namespace", "own").forEach((label, expected) -> {
+            var list = FakeDockerEngine.listOf(80, Map.of("registry.service", "web", label, "own"));
+            assertThat(ContainerLabelReader.read(list, "shop", id -> 1)
+                            .instances()
+                            .keySet())
+                    .extracting(key -> key.namespace())
+                    .containsExactly(expected);
+        });
+    }
+
     private static InstanceDefinitionSet read(String label, String value) {
         return ContainerLabelReader.read(
-                FakeDockerEngine.listOf(80, Map.of("registry.service", "web", label, value)), id -> 1);
+                FakeDockerEngine.listOf(80, Map.of("registry.service", "web", label, value)), "default", id -> 1);
     }
 }

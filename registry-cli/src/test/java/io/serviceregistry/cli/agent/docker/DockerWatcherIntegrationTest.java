@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.POJONode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import io.serviceregistry.cli.definition.CheckKind;
 import io.serviceregistry.cli.definition.InstanceDefinitionSet;
 import io.serviceregistry.node.testkit.LongForm;
@@ -27,7 +29,8 @@ class DockerWatcherIntegrationTest {
     @LongForm
     void theResultsThatComeFromDockerEndWhileItIsUnreachable(@TempDir Path folder) throws IOException {
         Path socket = folder.resolve("docker.sock");
-        DockerWatcher watcher = new DockerWatcher(socket, Duration.ofSeconds(1), latest::set);
+        DockerWatcher watcher =
+                new DockerWatcher(socket, "default", Duration.ofSeconds(1), latest::set, (incarnation, reason) -> {});
         try (watcher) {
             for (int outage = 0; outage < 2; outage++) {
                 try (FakeDockerEngine docker = new FakeDockerEngine(socket)) {
@@ -35,6 +38,24 @@ class DockerWatcherIntegrationTest {
                     awaitChecks("probed: tcp", "udp: ", "healthy: tcp docker=PASSING");
                 }
                 awaitChecks("probed: tcp", "udp: docker=CRITICAL", "healthy: tcp docker=CRITICAL");
+            }
+        }
+    }
+
+    @Test
+    void aListWithTooManyTokensIsReportedAndRemovesNoInstance(@TempDir Path folder) throws IOException {
+        Path socket = folder.resolve("docker.sock");
+        try (FakeDockerEngine docker = new FakeDockerEngine(socket)) {
+            docker.setContainers(containers());
+            DockerWatcher watcher = new DockerWatcher(socket, "default", latest::set, (incarnation, reason) -> {});
+            try (watcher) {
+                awaitChecks("probed: tcp", "udp: ", "healthy: tcp docker=PASSING");
+
+                docker.setContainers(new POJONode(new RawValue("[[" + "0,".repeat(3_000_000) + "0]]")));
+
+                await().atMost(Duration.ofMinutes(1))
+                        .untilAsserted(() -> assertThat(latest.get().toString()).contains("Token count"));
+                assertThat(latest.get().instances()).hasSize(3);
             }
         }
     }

@@ -53,13 +53,24 @@ public final class FakeDockerEngine implements AutoCloseable {
     /** Replaces the container list and sends a start event. */
     public synchronized void setContainers(JsonNode list) throws IOException {
         containers = list.toString();
-        send("{\"Action\":\"start\"}\n");
+        send("{\"Action\":\"start\",\"Actor\":{\"ID\":\"0123456789abcdef\"}}\n");
     }
 
     /** Restarts the container of {@link #listOf} so quickly that no listing shows it. The event is split between two chunks. */
     public synchronized void restart() throws IOException {
         send("{\"Action\":\"die\",\"Actor\":");
         send("{\"ID\":\"0123456789abcdef\"}}\n{\"Action\":\"start\"}\n");
+    }
+
+    /** Reports that the container of {@link #listOf} has exited. It stays in the list, which a real engine may also update later. */
+    public synchronized void die(int exitCode) throws IOException {
+        send("{\"Action\":\"die\",\"Actor\":{\"ID\":\"0123456789abcdef\",\"Attributes\":{\"exitCode\":\"" + exitCode
+                + "\"}}}\n");
+    }
+
+    /** Returns true once a client receives the events. */
+    public synchronized boolean hasSubscriber() {
+        return !subscribers.isEmpty();
     }
 
     private void send(String chunk) throws IOException {

@@ -45,7 +45,7 @@ class ApplyFileReaderTest {
             grants: [{who: pay, allow: none}] | token:NAME
             grants: [{who: anonymous, allow: [register,discover:a]}] | each rule in quotes
             grants: [{who: anonymous, allow: 'kv-read:default/a, kv-write:b'}] | one rule for each list item
-            grants: [{who: anonymous, allow: 'admin:a'}] | admin without
+            grants: [{who: anonymous, allow: 'admin:a'}] | admin on */* or NAMESPACE/*
             services: [{service: a, id: b, ttl: 5s}] | only an agent renews
             services: [{service: a, id: b, namespace: }] | namespace: nothing
             services: [{service: a, id: b, check: {ttl: 5s}}] | need an agent
@@ -94,7 +94,7 @@ class ApplyFileReaderTest {
                 .resources();
         assertThat(((InstanceResource) read.get(0)).spec().metadata())
                 .containsEntry("registry-apply-set", "shop:42ac93ad");
-        assertThat(((GrantResource) read.get(1)).grant().note()).isEqualTo("[apply-set shop:79e4c92b]");
+        assertThat(((GrantResource) read.get(1)).grant().getNote()).isEqualTo("[apply-set shop:79e4c92b]");
         assertThat(((KeyResource) read.get(2)).entry().flags()).isEqualTo(4575972718955682L);
     }
 

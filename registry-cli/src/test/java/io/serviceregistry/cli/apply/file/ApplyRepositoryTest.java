@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +43,7 @@ class ApplyRepositoryTest {
             package.json | {"name": "shop", "version": "1.0.0"}
             compose.yaml | services: {web: {image: nginx}}
             mkdocs.yml | site_name: !ENV NAME
+            docs/mkdocs.yml | {site_name: a, format: !!python/name:fences.code ""}
             pod.yaml | {apiVersion: v1, kind: Pod, spec: {tolerations: [{key: a, value: b}]}}
             """)
     void aFileOfAnotherToolIsIgnored(String name, String content) throws IOException {
@@ -130,11 +133,26 @@ class ApplyRepositoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"keys: *secret", "keys: &secret [*secret]", "keys: &secret []\n---\nkeys: *secret"})
+    @ValueSource(
+            strings = {
+                "keys: *secret",
+                "keys: &secret [*secret]",
+                "keys: &secret {<<: *secret}",
+                "keys: &secret []\n---\nkeys: *secret"
+            })
     void aReferenceNeedsACompleteAnchorInItsDocument(String text) {
         assertThatThrownBy(() -> parse(text))
                 .hasMessageContaining("unknown reference")
                 .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void oneAnchorServesManyEntries() {
+        String entries = IntStream.range(0, 100)
+                .mapToObj(i -> "- {<<: *defaults, key: k" + i + "}\n")
+                .collect(Collectors.joining());
+        assertThat(parse("x-a: &defaults {value: 2026-01-02}\nkeys:\n" + entries))
+                .hasSize(100);
     }
 
     @Test

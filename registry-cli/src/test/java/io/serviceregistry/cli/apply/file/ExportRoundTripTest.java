@@ -32,7 +32,7 @@ class ExportRoundTripTest {
     void readsTheLargestSetAndWritesNoLargerOne() throws IOException {
         int instances = 20_000; // more than an agent may have, in one file
         for (int i = 0; i < instances; i++) {
-            assertThat(writer.add(new InstanceResource(InstanceSpec.of("w", "i" + i, "http://h:1"), 0)))
+            assertThat(writer.add(new InstanceResource(InstanceSpec.of("default/w", "i" + i, "http://h:1"), 0)))
                     .isEmpty();
         }
         for (int i = instances; i < ApplyFileReader.MAX_RESOURCES; i++) {
@@ -59,6 +59,25 @@ class ExportRoundTripTest {
         assertThat(Files.readString(folder.resolve("keys.yaml")))
                 .matches("[ -~\t\nüß]+")
                 .doesNotContain("base64");
+    }
+
+    @Test
+    void noValueAffectsTheEntryThatFollowsIt() throws IOException {
+        List<String> parts = List.of("", "a", "\n", " ", "...", "---", "  - key: x", "#");
+        List<String> values = List.of("");
+        for (int length = 0; length < 4; length++) {
+            values = values.stream()
+                    .flatMap(value -> parts.stream().map(value::concat))
+                    .distinct()
+                    .toList();
+        }
+        for (int i = 0; i < values.size(); i++) {
+            addKey("k" + i, values.get(i));
+        }
+
+        assertThat(writeAndRead().resources())
+                .map(key -> ((KeyResource) key).entry().text())
+                .isEqualTo(values);
     }
 
     @Test

@@ -232,6 +232,8 @@ class ApplicationJudgingTest {
                 ChangeReason.REGISTERED,
                 0,
                 renewals,
+                null,
+                0,
                 null);
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Judges the faults that .ci/chaos/run has recorded on a Docker engine. Other probe rates are approximated by sampling the recorded
+ * Judges the faults that tests/chaos/run has recorded on a Docker engine. Other probe rates are approximated by sampling the recorded
  * calls, which ignores that the application would also eject instances at other times.
  */
 class RecordedFaultsTest {
@@ -36,7 +36,7 @@ class RecordedFaultsTest {
     @MethodSource("recordings")
     void theCulpritDoesNotDependOnTheProbeRate(Path file) throws IOException {
         List<FaultEvidence> faults = List.of(new ObjectMapper().readValue(file.toFile(), FaultEvidence[].class));
-        List<String> expected = Files.readAllLines(Path.of("../.ci/chaos/app/weaknesses.tsv")).stream()
+        List<String> expected = Files.readAllLines(Path.of("../tests/chaos/app/weaknesses.tsv")).stream()
                 .map(line -> line.split("\t", -1))
                 .filter(row -> file.getFileName().toString().startsWith(row[0] + '.'))
                 .map(row -> row[2])

@@ -21,6 +21,8 @@ class AgentCommandTest {
         --validate --config ~/good.yaml | 0 | instances: 1, errors: 0
         --validate --config ~ | 2 | bad.yaml:2: the key id is missing
         --validate --config ~ -o json | 2 | {"instances":1,"mistakes":["
+        --validate --config ~/ping.def | 0 | ping.def:2: check command: exit code 1 is a warning, and the instance still gets calls
+        --validate --config ~/strict.def -o json | 0 | "warnings":[]
         --config ~/absent | 2 | no such file or folder
         --validate | 2 | needs --config
         --drain 1s | 2 | specify --config
@@ -55,6 +57,9 @@ class AgentCommandTest {
                 folder.resolve("web.hcl"),
                 "service { name = \"web\", check { args = [\"true\"], interval = \"1s\" } }");
         Files.writeString(folder.resolve("dns.hcl"), "data_dir = \"/opt/consul\"\nports { dns = 53 }\nui = true");
+        String redis = "services:\n- {service: redis, id: 1, check: {command: '%s'}}";
+        Files.writeString(folder.resolve("ping.def"), redis.formatted("redis-cli ping"));
+        Files.writeString(folder.resolve("strict.def"), redis.formatted("redis-cli ping || exit 2"));
         Files.writeString(folder.resolve("token"), "a-token-of-this-test");
         RecordingTerminal printed = new RecordingTerminal();
         String[] words = Stream.of(("agent " + options).split(" "))

@@ -22,10 +22,13 @@ import io.serviceregistry.client.InstanceUpdate;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ReportedStatus;
-import io.serviceregistry.client.Token;
+import io.serviceregistry.client.internal.admin.AdminCalls;
+import io.serviceregistry.client.internal.admin.Token;
 import io.serviceregistry.client.kv.StoredKey;
 import io.serviceregistry.client.lock.RegistrySession;
 import io.serviceregistry.node.testkit.Shared;
+import io.serviceregistry.proto.v1.QuotaServiceGrpc;
+import io.serviceregistry.proto.v1.SetQuotaRequest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -51,6 +54,18 @@ class ApplyAndImportClusterTest {
         this.node = node;
         this.folder = node.folder;
         this.client = node.client;
+    }
+
+    @Test
+    void aRotatedTokenKeepsItsNewSecretWithOrWithoutTheOldHashInItsEntry() throws IOException {
+        String hash = "token-hash: " + Token.generate("turned").hash() + ", ";
+        String entry = "grants: [{who: 'token:turned', %sallow: 'discover:%s'}]";
+        apply(0, "turned", entry.formatted(hash, "a"), "");
+        run(0, "token rotate turned --overlap 0s --out ~/turned.token");
+
+        assertThat(apply(0, "turned", entry.formatted(hash, "b"), "")).contains("1 updated");
+        assertThat(apply(0, "turned", entry.formatted("", "c"), "")).contains("1 updated");
+        assertThat(run(0, "whoami --token-file ~/turned.token")).contains("discover:default/c");
     }
 
     @Test
@@ -98,7 +113,11 @@ class ApplyAndImportClusterTest {
 
     @Test
     void aQuotaIsExportedAndAppliedBeforeTheDataThatNeedsIt() throws IOException {
-        client.setQuota("limited", 0, 1);
+        var oneByte = SetQuotaRequest.newBuilder()
+                .setNamespace("limited")
+                .setMaxSizeBytes(1)
+                .build();
+        AdminCalls.of(client).call(QuotaServiceGrpc.getSetQuotaMethod(), oneByte);
         String files = """
                 quotas: {namespace: limited, max-instances: 5, max-size: 1.5MB}
                 keys: {key: a, namespace: limited, value: a}
@@ -109,9 +128,44 @@ class ApplyAndImportClusterTest {
         assertThat(apply(2, "limited", files.replace(": 5", ": 0"), "")).contains("omit it for no limit");
 
         run(0, "export ~/limited-export --set limited -n limited");
-        client.setQuota("limited", 0, 0);
+        run(0, "quota clear limited");
         assertThat(run(0, "apply -f ~/limited-export/quotas.yaml --set limited"))
                 .contains("create quota limited", "max-instances: 5", "max-size: 1536KB");
+    }
+
+    @Test
+    void aClaimIsAppliedExportedAndImportedWhetherOrNotItsInstanceHoldsTheTag() throws IOException {
+        run(0, "register pg --id a -n claims --ttl none --exclusive-tag primary");
+        String files = "services: [{service: pg, id: b, namespace: claims, exclusive-tag: primary},"
+                + " {service: pg, id: c, namespace: claims, tag: primary}]";
+        apply(0, "claims", files, "");
+        assertThat(apply(0, "claims", files, "")).isEqualTo("2 unchanged.\n");
+        assertThat(run(0, "discover pg -n claims"))
+                .containsPattern("(?m)^a .*primary \\(exclusive\\)")
+                .containsPattern("(?m)^b .*primary \\(waiting\\)")
+                .containsPattern("(?m)^c .*primary \\(withheld\\)");
+
+        run(0, "export ~/claims-export --set claims -n claims");
+        assertThat(Files.readString(folder.resolve("claims-export/services.yaml"))
+                        .lines())
+                .filteredOn(line -> line.contains("tags:"))
+                .map(line -> line.strip().split(":", 2)[0])
+                .containsExactly("exclusive-tags", "exclusive-tags", "tags");
+
+        run(0, "backup save ~/claims.backup");
+        run(0, "deregister pg a -n claims");
+        run(0, "backup import ~/claims.backup -n claims --service pg");
+        assertThat(run(0, "discover pg -n claims")).containsPattern("(?m)^a .*primary \\(waiting\\)");
+
+        assertThat(apply(0, "claims", files.replace("exclusive-tag: primary", "tag: other"), ""))
+                .contains("1 updated");
+        assertThat(run(0, "discover pg -n claims")).containsPattern("(?m)^a .*primary \\(exclusive\\)");
+        assertThat(apply(
+                        2,
+                        "claims",
+                        "services: {service: pg, endpoint: 'tcp://192.0.2.1:1', check: {tcp: '', tag: a}}",
+                        ""))
+                .contains("only an agent");
     }
 
     @Test
@@ -232,7 +286,7 @@ class ApplyAndImportClusterTest {
         IntStream.range(0, 40).forEach(number -> client.kv("undo").put("k/" + number, "old"));
         run(0, "register db --id static -n undo --ttl none");
         run(0, "register db --id leased -n undo --ttl 1h");
-        run(0, "drain --service db -n undo --for 1h");
+        run(0, "drain --service db -n undo --for 1h --yes");
         run(0, "backup save ~/undo.backup");
         assertThat(run(0, "backup inspect ~/undo.backup --list"))
                 .containsPattern("undo +2 +1 +40")
@@ -260,8 +314,8 @@ class ApplyAndImportClusterTest {
             assertThat(files.filter(file -> file.endsWith("registry.backup")))
                     .isNotEmpty()
                     .allSatisfy(backup -> {
-                        String command =
-                                "backup import " + backup + " --service payments/overridden --overrides payments";
+                        String command = "backup import " + backup
+                                + " --service default/payments/overridden --overrides payments";
                         assertThat(run(0, command))
                                 .contains("create instance default/payments/overridden", "create override");
                         assertThat(run(0, command + " --overwrite")).doesNotContain("created", "updated");

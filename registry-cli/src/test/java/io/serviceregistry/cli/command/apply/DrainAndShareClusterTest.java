@@ -23,7 +23,7 @@ class DrainAndShareClusterTest {
     }
 
     @Test
-    void aDrainThatEmptiesAServiceAsksAPersonAndWarnsAScript() {
+    void aDrainThatEmptiesAServiceAsksAPersonAndStopsAScript() {
         register("d1", "web", "a", "x");
         register("d1", "web", "b", "y");
         register("d1", "ledger", "a", "x");
@@ -35,7 +35,7 @@ class DrainAndShareClusterTest {
                 .containsPattern("d1/ledger +1 +0 +.*ana")
                 .contains("d2 (1)")
                 .doesNotContain("d1/web");
-        assertThat(node.run(1, drain + " --if-available")).contains("nothing was changed");
+        assertThat(node.run(1, drain)).contains("nothing was changed", "--yes");
         assertThat(node.execute(1, drain, "\n").err()).contains("Continue?");
         node.execute(0, drain + " --except ledger", "");
         assertThat(serving("d1", "ledger")).containsExactly("a");
@@ -44,7 +44,7 @@ class DrainAndShareClusterTest {
         node.execute(0, drain, " Yes\r\n");
         assertThat(serving("d1", "ledger")).isEmpty();
         node.run(0, "un" + drain);
-        assertThat(node.execute(0, drain).err()).contains("no healthy instance in d1/ledger");
+        assertThat(node.execute(0, drain + " --yes").err()).contains("no healthy instance in d1/ledger");
         assertThat(serving("d1", "ledger")).isEmpty();
     }
 
@@ -70,8 +70,7 @@ class DrainAndShareClusterTest {
                     .doesNotContain("version=1");
         }
 
-        assertThat(node.execute(0, drain + " --if-available").err())
-                .contains("version=2 of d7/pay with 100% of the calls");
+        assertThat(node.execute(0, drain).err()).contains("version=2 of d7/pay with 100% of the calls");
         assertThat(serving("d7", "pay")).containsExactly("new");
         assertThat(node.http(200, "GET", "/metrics", "")).contains(series);
         node.run(0, "un" + drain);
@@ -112,11 +111,21 @@ class DrainAndShareClusterTest {
     }
 
     @Test
-    void aHostIsDrainedInAllNamespacesForALimitedTime() {
-        assertThat(node.run(0, "drain -A --host A.d4 --except d4/db")).contains("for 4h", "another machine");
+    void aHostIsDrainedInAllNamespacesUntilSomeTimeAfterItsLastInstance() throws Exception {
+        assertThat(node.run(0, "drain --host A.d4 --except d4/db")).contains("4h after its last instance");
+        assertThat(node.run(0, "override list -n d4")).containsPattern("a.d4 .* in (4h|3h)");
         register("d4", "web", "a", "");
         register("d4", "db", "a", "");
         assertThat(serving("d4", "web")).isEmpty();
+        eventually()
+                .untilAsserted(() ->
+                        assertThat(node.run(0, "override list -n d4")).containsPattern("a.d4 .* operator:ana +- "));
+        node.run(0, "backup save ~/occupied.backup");
+        node.run(0, "undrain --host a.d4");
+        node.run(0, "backup import ~/occupied.backup -n * --overrides host:a.d4");
+        assertThat(node.http(200, "GET", "/v1/overrides", "")).containsPattern("vacant_millis\\W+14400000");
+
+        node.run(0, "drain --host a.d4 --except d4/db --for 4h");
         node.run(0, "backup save ~/host.backup");
         node.run(0, "undrain -A --host a.d4");
         assertThat(serving("d4", "web")).containsExactly("a");
@@ -124,7 +133,30 @@ class DrainAndShareClusterTest {
         node.run(0, "backup import ~/host.backup -n * --overrides host:a.d4");
         assertThat(node.run(0, "override list -n d4")).contains("all namespaces on host a.d4 except d4/db", "in 3h");
         assertThat(serving("d4", "db")).containsExactly("a");
-        node.run(0, "undrain -A --host a.d4");
+        node.run(0, "undrain --host a.d4");
+    }
+
+    @Test
+    void aZoneIsDrainedInAllNamespacesUnlessOneIsNamed() throws Exception {
+        for (String namespace : List.of("d8", "d9")) {
+            register(namespace, "web", "a", "z8");
+            register(namespace, "web", "b", "other");
+        }
+        node.run(0, "token create d8 --allow operate:d8/* --out ~/d8.token");
+
+        assertThat(node.run(7, "drain --zone z8 --token-file ~/d8.token")).contains("unless you pass --namespace");
+        assertThat(node.run(2, "REGISTRY_NAMESPACE=d8 drain --zone z8")).contains("also serve in d9 (1)");
+        assertThat(serving("d8", "web")).containsExactly("a", "b");
+
+        assertThat(node.run(0, "drain --zone z8 --except db")).contains("all namespaces in zone z8 except default/db");
+        assertThat(serving("d8", "web")).containsExactly("b");
+        assertThat(serving("d9", "web")).containsExactly("b");
+        node.http(200, "POST", "/v1/overrides:undrain", "{'group': {'zone': 'z8'}}");
+        assertThat(serving("d9", "web")).containsExactly("a", "b");
+
+        node.run(0, "drain --zone z8 -n default");
+        assertThat(node.run(0, "undrain --zone z8")).contains("default");
+        node.run(3, "undrain --zone z8");
     }
 
     @Test
@@ -140,7 +172,7 @@ class DrainAndShareClusterTest {
 
         node.run(0, set + "100");
         assertThat(serving("d5", "web")).containsExactly("new");
-        node.run(0, set + "0 --if-available");
+        node.run(0, set + "0");
         assertThat(serving("d5", "web")).containsExactly("old", "old2");
         assertThat(node.run(0, "weight list -n d5")).contains(" 0%", "in 1h", "release");
         assertThatThrownBy(() -> node.client.shiftTraffic(

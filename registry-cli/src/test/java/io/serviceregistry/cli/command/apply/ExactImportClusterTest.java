@@ -4,14 +4,15 @@ import static io.serviceregistry.cli.agent.TestProcesses.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.serviceregistry.cli.apply.InstanceImporter;
 import io.serviceregistry.cli.apply.ProtocolInstanceResource;
 import io.serviceregistry.cli.apply.backup.BackupResourceReader;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.InstanceExistsException;
-import io.serviceregistry.client.ProtocolInstance;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.backup.BackupFileVerifier;
 import io.serviceregistry.node.testkit.Shared;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -118,7 +119,7 @@ class ExactImportClusterTest {
         eventually()
                 .untilAsserted(
                         () -> assertThat(read("/v1/catalog/service/cache")).contains("127.0.0.8"));
-        node.run(0, undo + "-n _consul.compat --service _nodes/moved --overwrite");
+        node.run(0, undo + "--service _consul.compat/_nodes/moved --overwrite");
         eventually()
                 .untilAsserted(
                         () -> assertThat(read("/v1/catalog/service/cache")).contains("127.0.0.7"));
@@ -194,13 +195,14 @@ class ExactImportClusterTest {
                 "token create narrow --allow register:compat/queue register:_consul.compat/* discover:*/* --out ~/narrow.token");
         assertThat(node.run(7, undo + " --token-file ~/narrow.token")).contains("register:compat/*");
         node.run(0, "instance queue native -n compat");
-        List<ProtocolInstance> saved = instancesIn(node.folder.resolve("queue.backup"), "guarded/");
+        List<ProtocolInstanceResource> saved = instancesIn(node.folder.resolve("queue.backup"), "guarded/");
         assertThat(saved).hasSize(2);
 
         try (RegistryClient narrow = node.clientWith("narrow.token")) {
-            for (ProtocolInstance instance : saved) {
-                assertThatThrownBy(() -> narrow.importInstance(instance)).isInstanceOf(AccessRefusedException.class);
-                assertThatThrownBy(() -> node.client.importInstance(instance))
+            for (ProtocolInstanceResource instance : saved) {
+                assertThatThrownBy(() -> new InstanceImporter(narrow).write(instance))
+                        .isInstanceOf(AccessRefusedException.class);
+                assertThatThrownBy(() -> new InstanceImporter(node.client).write(instance))
                         .isInstanceOf(InstanceExistsException.class);
                 String valid = instance.document();
                 for (String document : List.of(
@@ -215,8 +217,8 @@ class ExactImportClusterTest {
                         valid.replace("127.0.0.7", "a b"),
                         valid.replace("\"added\":true", "\"definition\":\"{\""))) {
                     for (String protocol : List.of("consul", "eureka", "eureka-peer")) {
-                        assertThatThrownBy(() -> node.client.importInstance(
-                                        new ProtocolInstance(instance.spec(), protocol, document, 0)))
+                        assertThatThrownBy(() -> new InstanceImporter(node.client)
+                                        .write(new ProtocolInstanceResource(instance.spec(), protocol, document, 0)))
                                 .isInstanceOfSatisfying(
                                         RegistryException.class,
                                         error -> assertThat(error.reason())
@@ -228,12 +230,12 @@ class ExactImportClusterTest {
         }
     }
 
-    private static List<ProtocolInstance> instancesIn(Path backup, String idPart) throws IOException {
-        List<ProtocolInstance> found = new ArrayList<>();
-        BackupResourceReader.read(backup, RegistryClient.verifyBackup(backup), Instant.EPOCH, entry -> {
+    private static List<ProtocolInstanceResource> instancesIn(Path backup, String idPart) throws IOException {
+        List<ProtocolInstanceResource> found = new ArrayList<>();
+        BackupResourceReader.read(backup, BackupFileVerifier.verify(backup), Instant.EPOCH, entry -> {
             if (entry.resource() instanceof ProtocolInstanceResource resource
                     && resource.id().name().contains(idPart)) {
-                found.add(resource.instance());
+                found.add(resource);
             }
         });
         return found;

@@ -28,10 +28,10 @@ class ExplanationClusterTest {
         register("x1", "a", "--zone z --meta v=1 --status STARTING --check db=critical:refused --check disk=passing");
         register("x1", "b", "--meta v=2");
         node.run(0, "weight set web -n x1 -l v=2 --share 100 --owner bo --reason release");
-        node.run(0, "weight set web a -n x1 --share 0");
+        node.run(0, "weight set web a -n x1 --yes --share 0");
         for (String scope :
                 List.of("web a -n x1", "--zone z -n x1", "-A --host a.x1", "web -n x1 --zone z -l v=1,!new")) {
-            node.run(0, "drain --owner ana --reason repair --for 2h " + scope);
+            node.run(0, "drain --yes --owner ana --reason repair --for 2h " + scope);
         }
         String show = "instance web a -n x1";
         assertThat(node.run(0, show))
@@ -55,7 +55,7 @@ class ExplanationClusterTest {
     void anEmptyResultNamesItsCauseInTextAndJson() throws Exception {
         register("x2", "first", "");
         register("x2", "second", "");
-        node.run(0, "drain --service web -n x2 --owner ana");
+        node.run(0, "drain --yes --service web -n x2 --owner ana");
 
         RecordingTerminal text = node.execute(0, "discover web -n x2");
         assertThat(text.out()).contains("No instances").doesNotContain("first");
@@ -75,9 +75,9 @@ class ExplanationClusterTest {
     void commandsRunAsPrintedWithUnusualNames() throws Exception {
         String id = "-it's;$HOME*\\\"";
         node.run(0, "register web -n=-x3 --ttl 1h --zone=-z --check=-c=critical --endpoint http://[::1]:80 --id=" + id);
-        node.run(0, "drain -n=-x3 -- web " + id);
-        node.run(0, "drain -n=-x3 --host ::1 --zone=-z");
-        node.run(0, "weight set -n=-x3 --share 0 -- web " + id);
+        node.run(0, "drain --yes -n=-x3 -- web " + id);
+        node.run(0, "drain --yes -n=-x3 --host ::1 --zone=-z");
+        node.run(0, "weight set -n=-x3 --yes --share 0 -- web " + id);
         for (String selector : List.of("v notin (\"it's $HOME\",\"bêta\")", "v!=\"a'\n\t1\u00a0\"")) {
             node.client.drain(
                     Drain.of(InstanceSelection.in("-x3").withSelector(selector)).withIfAvailable(false));
@@ -126,9 +126,9 @@ class ExplanationClusterTest {
     @Test
     void aReaderLearnsNoDetailsOfOverridesThatLookupsHide() throws Exception {
         register("x6", "a", "--zone z");
-        node.run(0, "drain web a -n x6 --owner shown");
-        node.run(0, "drain --zone z -n x6 --owner private --reason private");
-        node.run(0, "weight set web -n x6 -l !private --share 0 --owner private --reason private");
+        node.run(0, "drain --yes web a -n x6 --owner shown");
+        node.run(0, "drain --yes --zone z -n x6 --owner private --reason private");
+        node.run(0, "weight set web -n x6 -l !private --yes --share 0 --owner private --reason private");
         node.run(0, "token create x6-reader --allow discover:x6/web --out ~/x6.token");
 
         JsonNode causes = causes("instance web a -n x6 --token-file ~/x6.token");

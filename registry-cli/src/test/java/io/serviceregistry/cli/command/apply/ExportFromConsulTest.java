@@ -2,8 +2,16 @@ package io.serviceregistry.cli.command.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.serviceregistry.cli.apply.InstanceResource;
 import io.serviceregistry.cli.apply.file.ApplyFileReader;
+import io.serviceregistry.cli.certs.CertsFolder;
+import io.serviceregistry.cli.certs.NodeSubjectAltNames;
 import io.serviceregistry.cli.command.RegistryCtl;
 import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.testkit.ManualClock;
@@ -11,14 +19,18 @@ import io.serviceregistry.cli.testkit.RecordingTerminal;
 import io.serviceregistry.cli.testkit.StubConsul;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.Probe;
+import io.serviceregistry.internal.tls.ClientCertificateAndKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,7 +145,7 @@ class ExportFromConsulTest {
         'CheckID':'c','ServiceID':'w','Type':'script','Output':'TCP connect a:1: Success' | 0 | the cluster cannot run its check c
         'CheckID':'c','ServiceID':'w','Type':'tcp','Output':'connection refused' | 0 | pass --from-consul-data-dir
         'CheckID':'c','ServiceID':'w','Definition':{'HTTP':'http://a/','Body':'x'} | 0 | the cluster cannot run its check c
-        'CheckID':'c','ServiceID':'w','Definition':{'HTTP':'a'} | 0 | expected: a URL
+        'CheckID':'c','ServiceID':'w','Definition':{'HTTP':'a'} | 0 | must be a URL
         'CheckID':'c','ServiceID':'w','Status':'critical' | 0 | skip instance default/web/w
         'CheckID':'_node_maintenance' | 0 | maintenance mode
         'CheckID':'c','ServiceID':'w','Status':'passing' | 1 | has only a status
@@ -153,7 +165,39 @@ class ExportFromConsulTest {
                 entry("a", "racked", "").replace("'zone'", "'rack'"));
 
         assertThat(export(EXPORT, 0))
-                .contains("skip instance default/web/tagged", "node-meta queries for [rack] miss it");
+                .contains(
+                        "tags [urlprefix-/a strip=/a], which are omitted",
+                        "node-meta queries for [rack] miss it",
+                        "2 exported");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        'Address':'https://shop.example/health' | https://shop.example:80 | its Address has a scheme
+        'Address':'192.0.2.4:9100' | http://192.0.2.4:9100 | its Address has a scheme
+        'Address':'[fd00::5]' | http://[fd00::5]:80 | 1 exported
+        'TaggedAddresses':{'lan_ipv4':{'Address':'10.0.0.7','Port':80},'wan':{'Address':'h','Port':80}} | http://10.0.0.7:80 | tagged addresses [wan]
+        'Ports':[{'Name':'a','Port':80,'Default':true}] | http://10.0.0.7:80 | named ports [a]
+        'SocketPath':'/run/w','EnableTagOverride':true | http://10.0.0.7:80 | [SocketPath, EnableTagOverride]
+        """)
+    void exportsWhatTheConsulApiAcceptsAndNamesEachLoss(String fields, String endpoint, String message) {
+        consul.setEntries(entry("a", "w", "").replace("'Address':''", fields));
+
+        assertThat(export(EXPORT, 0)).contains(message);
+        assertThat(exported().get(0).endpoints()).containsExactly(endpoint);
+    }
+
+    @Test
+    void encodesAnIdAndNamesEachSkippedEntry() {
+        consul.setEntries(
+                entry("a", "pg 1", ""),
+                entry("a", "proxy", "").replace("'Address':''", "'Kind':'connect-proxy'"),
+                entry("a", "nowhere", "").replace("'Address':''", "'Address':'a b'"));
+
+        assertThat(export(EXPORT, 0)).contains("web/proxy: Connect is not supported", "web/nowhere: service address");
+        assertThat(exported())
+                .extracting(each -> each.spec().key().instanceId())
+                .containsExactly("pg%201");
     }
 
     @Test
@@ -164,6 +208,46 @@ class ExportFromConsulTest {
 
         environment.put("CONSUL_HTTP_TOKEN", "a-secret");
         assertThat(export(EXPORT, 0)).contains("1 exported");
+    }
+
+    @Test
+    void usesTheTlsSettingsAndTheTokenFileOfTheEnvironment() throws Exception {
+        CertsFolder certs = new CertsFolder(folder.resolve("certs"));
+        certs.init(List.of(new NodeSubjectAltNames("c", "a", List.of("server.dc1.consul"))), Instant.now());
+        ClientCertificateAndKey own = ClientCertificateAndKey.read(certs.certificateOf("a"), certs.keyOf("a"));
+        SSLContext tls = ((JdkSslContext) SslContextBuilder.forServer(own.key(), own.chain())
+                        .sslProvider(SslProvider.JDK)
+                        .trustManager(certs.roots().toFile())
+                        .build())
+                .context();
+        HttpsServer server = HttpsServer.create();
+        server.setHttpsConfigurator(new HttpsConfigurator(tls) {
+            @Override
+            public void configure(HttpsParameters parameters) {
+                SSLParameters mutual = tls.getDefaultSSLParameters();
+                mutual.setNeedClientAuth(true);
+                parameters.setSSLParameters(mutual);
+            }
+        });
+        try (StubConsul secure = new StubConsul(server)) {
+            secure.setEntries(entry("a", "w", ""));
+            secure.requireToken("a-secret");
+            String options = "--service web --from-consul " + secure.url().replace("http://", "");
+            environment.put("CONSUL_HTTP_SSL", "true");
+            environment.put(
+                    "CONSUL_HTTP_TOKEN_FILE",
+                    Files.writeString(folder.resolve("token"), "a-secret\n").toString());
+            environment.put("CONSUL_CLIENT_CERT", certs.certificateOf("a").toString());
+            assertThat(export(options, 2)).contains("both or neither");
+            environment.put("CONSUL_CLIENT_KEY", certs.keyOf("a").toString());
+            assertThat(export(options, 1)).contains("CONSUL_CACERT").doesNotContain("Exception");
+            environment.put("CONSUL_CACERT", certs.roots().toString());
+            environment.put("CONSUL_TLS_SERVER_NAME", "other.dc1.consul");
+            assertThat(export(options, 1)).contains("CONSUL_TLS_SERVER_NAME");
+
+            environment.put("CONSUL_TLS_SERVER_NAME", "server.dc1.consul");
+            assertThat(export(options, 0)).contains("1 exported");
+        }
     }
 
     @ParameterizedTest
@@ -183,7 +267,7 @@ class ExportFromConsulTest {
     private static String entry(String node, String id, String checks) {
         return """
             {'Node':{'Node':'%s','Address':'10.0.0.7','Meta':{'consul-network-segment':'','zone':'z1'}},
-             'Service':{'Service':'web','ID':'%s','Address':'','Port':80,'Tags':['v1'],'Meta':{'team':'x'},'Weights':{'Passing':3}},
+             'Service':{'Service':'web','ID':'%s','Address':'','Port':80,'Tags':['v1'],'Meta':{'team':'x'},'Weights':{'Passing':3,'Warning':3}},
              'Checks':[%s]}""".formatted(node, id, checks);
     }
 

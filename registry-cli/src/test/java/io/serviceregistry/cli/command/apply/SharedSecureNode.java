@@ -24,7 +24,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -144,16 +146,22 @@ final class SharedSecureNode implements AutoCloseable {
         return executeWords(exitCode, arguments, typed);
     }
 
-    /** Runs a command whose arguments may contain any character. */
-    RecordingTerminal executeWords(int exitCode, String[] arguments, @Nullable String typed) {
+    /** Runs a command whose arguments may contain any character. As in a shell, the first word may set a variable. */
+    RecordingTerminal executeWords(int exitCode, String[] words, @Nullable String typed) {
         RecordingTerminal printed = new RecordingTerminal();
-        Map<String, String> environment = Map.of(
+        Map<String, String> environment = new HashMap<>(Map.of(
                 "REGISTRY_ADDRESSES",
                 address,
                 "REGISTRY_CA",
                 folder + "/certs/ca.pem",
                 "REGISTRY_TOKEN_FILE",
-                folder + "/ana.token");
+                folder + "/ana.token"));
+        boolean assigns = words[0].startsWith("REGISTRY_");
+        if (assigns) {
+            String[] variable = words[0].split("=", 2);
+            environment.put(variable[0], variable[1]);
+        }
+        String[] arguments = Arrays.copyOfRange(words, assigns ? 1 : 0, words.length);
         ProcessContext context =
                 new ProcessContext(environment, null, "registryctl", folder, printed.terminal(), new SystemCliClock());
         if (typed != null) {

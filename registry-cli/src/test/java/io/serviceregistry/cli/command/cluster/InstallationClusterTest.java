@@ -64,8 +64,10 @@ class InstallationClusterTest {
         start("n2", "data");
         awaitWaiting("@1");
         awaitWaiting("@2");
-        assertThat(run(4, "cluster bootstrap ~/prod --address @1:7401 --wait 0s --timeout 5s"))
-                .contains("waits for n3");
+        // An attempt that the deadline cuts off has an unknown outcome. Repeat it until the outcome is definite.
+        String incomplete = "cluster bootstrap ~/prod --address @1:7401 --wait 0s --timeout 5s";
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(run(4, incomplete)).contains("waits for n3"));
 
         start("n3", "data");
         awaitWaiting("@3");

@@ -125,6 +125,40 @@ class WrappedJobClusterTest {
         launcher.getOutputStream().close();
         assertThat(exitCode()).isEqualTo(130);
         assertThat(folder.resolve("log")).content().contains("deregistered");
+        assertThat(run("history web")).contains("DEREGISTERED").doesNotContain("crashed");
+    }
+
+    @Test
+    void commandThatDiesOfASignalIsALoss() throws Exception {
+        start("register segv --id 1 --keep-alive --", "echo $$ >child; ulimit -c 0; kill -SEGV $$");
+        assertThat(exitCode()).isEqualTo(139);
+        assertThat(folder.resolve("log")).content().contains("crashed: signal SIGSEGV");
+        assertThat(run("history segv")).contains("crashed: signal SIGSEGV (exit code 139)");
+        assertThat(run("losses segv")).containsPattern("default/segv +1 .* crash +removed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "done, exit 0, 0, ''",
+        "terminated, kill -TERM $$, 143, ''",
+        "failed, exit 3, 3, crashed: exit code 3",
+        "told, echo ' disk full ' >crash, 0, crashed: disk full",
+        "untold, touch crash, 0, ''"
+    })
+    @LongForm
+    void exitCodeAndCrashFileDecideWhetherACommandHasCrashed(String service, String end, int code, String detail)
+            throws Exception {
+        start("register " + service + " --id 1 --crash-file crash --keep-alive --", "echo $$ >child; " + end);
+        assertThat(exitCode()).isEqualTo(code);
+        var change = new ObjectMapper()
+                .readTree(run("history " + service + " -o json"))
+                .get("changes")
+                .valueStream()
+                .filter(each -> each.get("reason").asText().equals("DEREGISTERED"))
+                .findAny()
+                .orElseThrow();
+        assertThat(change.get("detail").asText()).isEqualTo(detail);
+        assertThat(change.get("crashed").asBoolean()).isEqualTo(!detail.isEmpty());
     }
 
     @Test

@@ -89,6 +89,70 @@ class KubeBridgeClusterTest {
     }
 
     @Test
+    void aRegistryServiceTakesItsPodsFromOneNamespace() {
+        deployWeb("shop", "2026-01-01T00:00:00Z", 1);
+        deployWeb("dev", "2026-02-01T00:00:00Z", 1);
+        try (RunningCommand bridge = fixture.bridge()) {
+            awaitLog(bridge, "In sync");
+            awaitLog(
+                    bridge,
+                    "Skipped Service dev/web: the registry service web belongs to the Kubernetes namespace shop");
+            assertThat(fixture.statuses("web")).containsExactly("pod-1 UP");
+        }
+        deployWeb("shop", "2026-03-01T00:00:00Z", 1);
+        try (RunningCommand bridge = fixture.bridge()) {
+            awaitLog(bridge, "In sync");
+            assertThat(fixture.statuses("web")).as("after it was recreated").containsExactly("pod-1 UP");
+
+            kube.delete("Service", "web");
+            eventually(() -> assertThat(fixture.statuses("web")).containsExactly("prod/dev/pod-1 UP"));
+        }
+    }
+
+    @Test
+    void mergedPodsLeaveAtOnceIfTheirServiceNoLongerAsksForIt() {
+        deployWeb("shop", "2026-01-01T00:00:00Z", 1);
+        deployWeb("dev", "2026-02-01T00:00:00Z", 7, KubeMarks.MERGE, "true");
+        try (RunningCommand bridge = fixture.bridge()) {
+            eventually(() -> assertThat(fixture.instances("web")).hasSize(8));
+            assertThat(bridge.printed().err()).doesNotContain("Skipped");
+        }
+        deployWeb("dev", "2026-02-01T00:00:00Z", 7, KubeMarks.NAME, "web");
+        try (RunningCommand bridge = fixture.bridge()) {
+            awaitLog(bridge, "In sync");
+            assertThat(fixture.statuses("web")).containsExactly("pod-1 UP");
+        }
+    }
+
+    @Test
+    void aRestartKeepsTheOwnerAlthoughAnOlderServiceHasJoinedIt() {
+        deployWeb("shop", "2026-02-01T00:00:00Z", 1);
+        try (RunningCommand bridge = fixture.bridge()) {
+            awaitLog(bridge, "In sync");
+            deployWeb("dev", "2026-01-01T00:00:00Z", 2, KubeMarks.MERGE, "true");
+            eventually(() -> assertThat(fixture.instances("web")).hasSize(3));
+        }
+        try (RunningCommand bridge = fixture.bridge()) {
+            awaitLog(bridge, "In sync");
+            assertThat(fixture.instances("web")).hasSize(3);
+            assertThat(bridge.printed().err()).doesNotContain("Skipped");
+        }
+    }
+
+    private void deployWeb(String namespace, String created, int pods, String... annotations) {
+        ObjectNode service = KubeFixtures.service("web", annotations);
+        service.withObject("/metadata/annotations").put(KubeMarks.IMPORT, "true");
+        service.withObject("/metadata")
+                .put("namespace", namespace)
+                .put("uid", namespace)
+                .put("creationTimestamp", created);
+        ObjectNode slice = KubeFixtures.slice("web-a", "web", KubeFixtures.readyPods(pods));
+        slice.withObject("/metadata").put("namespace", namespace);
+        kube.put(service);
+        kube.put(slice);
+    }
+
+    @Test
     void aMoveBetweenSlicesChangesNothing() {
         kube.put(KubeFixtures.slice("web-a", "web", KubeFixtures.readyPods(1)));
         try (RunningCommand bridge = fixture.bridge("--removal-delay=1h")) {

@@ -47,17 +47,12 @@ class XdsBootstrapCommandTest {
             python --address [::1]:1,[2001:DB8:0::2]:2         | ipv6:[::1]:1,[2001:db8::2]:2
             java --address 10.0.0.1:1,10.0.0.1:1               | 10.0.0.1:1
             go --address unix:1                                | dns:///unix:1
-            java --address 10.0.0.1:1,10.0.0.2:2               | 10.0.0.1:1 10.0.0.2:2
-            go --address 10.0.0.1:1,10.0.0.2:2                 | 10.0.0.1:1 10.0.0.2:2
-            node --address n1:1,10.0.0.2:2                     | dns:///n1:1 10.0.0.2:2
-            node --address [::1]:1,10.0.0.2:2                  | [::1]:1 10.0.0.2:2
-            python --address 10.0.0.1:1,10.0.0.2:2 --ca ca.pem | 10.0.0.1:1 10.0.0.2:2
+            java --address 127.0.0.1:1,localhost:2             | 127.0.0.1:1 dns:///localhost:2
             """)
-    void joinsAddressesIfTheClientCanResolveAListAndWarnsOtherwise(String options, String uris) throws IOException {
+    void joinsAddressesIfTheClientCanResolveAList(String options, String uris) throws IOException {
         JsonNode bootstrap = JSON.readTree(command.print("--client " + options));
 
         assertThat(bootstrap.findValuesAsText("server_uri")).containsExactly(uris.split(" "));
-        assertThat(command.err().contains("For failover, pass one host name")).isEqualTo(uris.contains(" "));
     }
 
     @Test
@@ -114,7 +109,7 @@ class XdsBootstrapCommandTest {
 
     @Test
     void printsOneLineInJsonMode() {
-        assertThat(command.print("--client java --address n1:1,n2:2 -o json")).hasLineCount(1);
+        assertThat(command.print("--client java --address n1:1 -o json")).hasLineCount(1);
     }
 
     @ParameterizedTest
@@ -136,6 +131,11 @@ class XdsBootstrapCommandTest {
             go --address n1:1 --port 8080                                 | needs --client envoy
             envoy --address n1:1 --namespace a/b                          | namespace: 'a/b'
             envoy --address n1:1 --port 0                                 | expected: 1..65535
+            java --address 10.0.0.1:1,10.0.0.2:2                          | one host name that resolves to all nodes
+            go --address 127.0.0.1:1,10.0.0.2:2                           | one host name that resolves to all nodes
+            node --address n1:1,10.0.0.2:2                                | one host name that resolves to all nodes
+            node --address [::1]:1,10.0.0.2:2                             | one host name that resolves to all nodes
+            python --address 10.0.0.1:1,10.0.0.2:2 --ca ca.pem            | one host name that resolves to all nodes
             go --address n1:1 --failover                                  | --failover needs --client envoy
             go --address n1:1 --near                                      | --near needs --client envoy
             envoy --address n1:1 --near                                   | --near needs --zone

@@ -169,6 +169,7 @@ class ExportedEndpointMapperTest {
     }
 
     private static Instance instance(InstanceSpec spec, EffectiveStatus status, boolean healthy) {
-        return new Instance(spec, 1, status, false, healthy, null, 1, 1, 0, 0, ChangeReason.REGISTERED, 0, 0, null);
+        return new Instance(
+                spec, 1, status, false, healthy, null, 1, 1, 0, 0, ChangeReason.REGISTERED, 0, 0, null, 0, null);
     }
 }

@@ -28,7 +28,7 @@ class KubeExporterTest {
         KubeBridgeInbox inbox = new KubeBridgeInbox();
         KubeService service = KubeServiceReader.read(KubeFixtures.service("orders", KubeMarks.EXPORT, "true"));
         inbox.changed(Map.of(service.name(), KubeServiceState.ABSENT.withService(service)), true);
-        InstanceSpec spec = InstanceSpec.of("orders", "o1", "http://192.0.2.1");
+        InstanceSpec spec = InstanceSpec.of("default/orders", "o1", "http://192.0.2.1");
         var instances = WatchedInstances.copyOf(1, Map.of(spec.key(), ExportedEndpointMapperTest.up(spec)));
         KubeBridgeInbox.registryListener("default", List.of(inbox)).synced(WatchedInstances.NONE, instances);
         inbox.setKubeWatchState(new KubeBridgeInbox.KubeWatch(KubeResource.SERVICES, "deleted"), "403");

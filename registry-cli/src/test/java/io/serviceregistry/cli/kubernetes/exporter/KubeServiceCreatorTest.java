@@ -44,7 +44,7 @@ class KubeServiceCreatorTest {
             inbox.changed(Map.of(service.name(), KubeServiceState.ABSENT.withService(service)), true);
         }
         Map<InstanceKey, Instance> instances = Stream.of("orders", "pay-a", "pay-b")
-                .map(service -> InstanceSpec.of(service, "i1", "http://192.0.2.1"))
+                .map(service -> InstanceSpec.of("default/" + service, "i1", "http://192.0.2.1"))
                 .collect(Collectors.toMap(InstanceSpec::key, ExportedEndpointMapperTest::up));
         KubeBridgeInbox.registryListener("default", List.of(inbox))
                 .synced(WatchedInstances.NONE, WatchedInstances.copyOf(1, instances));

@@ -141,7 +141,22 @@ class ServiceEntryMapperTest {
     @Test
     void aPreservedInstanceIsNotListedNextToALiveOne() {
         Instance preserved = new Instance(
-                spec(1), 1, EffectiveStatus.LAPSED, true, true, null, 1, 1, 0, 0, ChangeReason.REGISTERED, 0, 0, null);
+                spec(1),
+                1,
+                EffectiveStatus.LAPSED,
+                true,
+                false,
+                null,
+                1,
+                1,
+                0,
+                0,
+                ChangeReason.REGISTERED,
+                0,
+                0,
+                null,
+                0,
+                null);
 
         assertThat(map(List.of(preserved, up(spec(2)))).findValuesAsText("http"))
                 .containsExactly("2");

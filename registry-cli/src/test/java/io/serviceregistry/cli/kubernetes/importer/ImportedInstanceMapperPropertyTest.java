@@ -81,7 +81,7 @@ class ImportedInstanceMapperPropertyTest {
         v4.withArray("/ports").insert(0, KubeFixtures.json("{'name':'dns','port':53,'protocol':'UDP'}"));
 
         assertThat(map(List.of(v6, v4), "pod-1"))
-                .contains(InstanceSpec.of(InstanceKey.of("web", "prod/shop/pod-1"))
+                .contains(InstanceSpec.of(InstanceKey.of("default/web", "prod/shop/pod-1"))
                         .withEndpoint("http", "http://198.51.100.1:8080")
                         .withEndpoint("dns", "udp://198.51.100.1:53")
                         .withEndpoint("http-ipv6", "http://[2001:db8::1]:8080")

@@ -20,13 +20,13 @@ import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSelection;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
-import io.serviceregistry.client.NamespaceSummary;
-import io.serviceregistry.client.NodeRole;
 import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServiceSummary;
 import io.serviceregistry.client.StatusOverride;
 import io.serviceregistry.client.WatchedInstances;
+import io.serviceregistry.proto.v1.NamespaceSummary;
+import io.serviceregistry.proto.v1.NodeRole;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -38,6 +38,7 @@ class JsonOutputTest {
             {"instance_id":"p1","namespace":"default","service":"payments","status":"UP","reported_status":"UP",\
             "healthy":true,"held":false,"override":null,"endpoints":[{"name":"http","uri":"http://127.0.0.1:8001"},\
             {"name":"","uri":"grpc://127.0.0.1:9001"}],"zone":"a","weight":100,"tags":["canary"],\
+            "exclusive_tags":[],"withheld_tags":[],\
             "metadata":{"version":"2"},"checks":[{"name":"disk","status":"PASSING","output":"41% free",\
             "since_millis":null,"remove_after_millis":null,"probe":null}],\
             "lease_id":12,"ttl_millis":300000,"remove_after_millis":60000,"lease_remaining_millis":299400,\
@@ -60,9 +61,9 @@ class JsonOutputTest {
     @Test
     void overridesOfServicesAndZones() {
         StatusOverride service = new StatusOverride(
-                OverrideScope.service("default", "payments"), EffectiveStatus.DRAINING, "move", "ana", 0);
+                OverrideScope.service("default", "payments"), EffectiveStatus.DRAINING, "move", "ana", 0, "");
         StatusOverride zone =
-                new StatusOverride(OverrideScope.zone("default", "a"), EffectiveStatus.DOWN, "power", "bob", 9);
+                new StatusOverride(OverrideScope.zone("default", "a"), EffectiveStatus.DOWN, "power", "bob", 9, "");
         assertThat(StatusOverrideJson.of(service)).hasToString("""
                 {"scope":{"kind":"SERVICE","namespace":"default","service":"payments"},\
                 "status":"DRAINING","reason":"move","owner":"ana","set_by":null,"expires_at_millis":null}""");
@@ -111,15 +112,15 @@ class JsonOutputTest {
     void watch() {
         Instance instance = ResponseFixtures.fullInstance();
         assertThat(WatchEventJson.synced(WatchedInstances.copyOf(9, Map.of(instance.key(), instance))))
-                .hasToString("{\"synced\":{\"revision\":9,\"instances\":[" + FULL_INSTANCE + "]}}");
+                .hasToString("{\"synced\":{\"revision\":9,\"healthy\":1,\"instances\":[" + FULL_INSTANCE + "]}}");
         InstanceEvent left = new InstanceEvent(
                 InstanceEvent.Kind.LEFT, 10, instance.key(), null, EffectiveStatus.UP, ChangeReason.EXPIRED);
-        assertThat(WatchEventJson.changes(new InstanceChanges(9, 10, false, List.of(left))))
+        assertThat(WatchEventJson.changes(new InstanceChanges(9, 10, false, List.of(left)), WatchedInstances.NONE))
                 .singleElement()
                 .hasToString("""
                         {"event":{"kind":"LEFT","revision":10,"namespace":"default","service":"payments",\
                         "instance_id":"p1","reason":"EXPIRED","previous_status":"UP","from_revision":9,\
-                        "to_revision":10,"coalesced":false,"instance":null}}""");
+                        "to_revision":10,"coalesced":false,"healthy":0,"instance":null}}""");
     }
 
     @Test
@@ -135,16 +136,23 @@ class JsonOutputTest {
 
     @Test
     void namespaces() {
-        NamespaceSummary summary = new NamespaceSummary("default", 2, 1, 0, 5, 4);
+        NamespaceSummary summary = NamespaceSummary.newBuilder()
+                .setNamespace("default")
+                .setServices(2)
+                .setImpairedServices(1)
+                .setTotal(5)
+                .setHealthy(4)
+                .build();
         assertThat(ServiceJson.namespaces(ResponseFixtures.header(), List.of(summary)))
                 .hasToString("""
                         {"revision":9,"log_index":41,"node":"n2","namespaces":[{"namespace":"default","services":2,\
-                        "impaired_services":1,"held_services":0,"total":5,"healthy":4}]}""");
+                        "impaired_services":1,"held_services":0,"total":5,"healthy":4,"keys":0,"sessions":0,\
+                        "overrides":0,"closed":false}]}""");
     }
 
     @Test
     void registered() {
-        InstanceSpec spec = InstanceSpec.of(InstanceKey.of("payments", "p1"));
+        InstanceSpec spec = InstanceSpec.of(InstanceKey.of("default/payments", "p1"));
         assertThat(WriteResultJson.registered(spec, 12, 9)).hasToString("""
                         {"namespace":"default","service":"payments","instance_id":"p1","lease_id":12,"revision":9,\
                         "ttl_millis":15000}""");
@@ -166,7 +174,7 @@ class JsonOutputTest {
                                         "127.0.0.1:7701",
                                         LocalNodeProcess.State.RUNNING,
                                         new SupervisorState(2, "137", false)),
-                                ResponseFixtures.status("n1", NodeRole.LEADER, "n1", 41, "8f0c1d2e3a4b5c6d"),
+                                ResponseFixtures.status("n1", NodeRole.NODE_ROLE_LEADER, "n1", 41, "8f0c1d2e3a4b5c6d"),
                                 new DigestAtIndex(41, 9, "8f0c1d2e3a4b5c6d"),
                                 false,
                                 false),
@@ -197,7 +205,7 @@ class JsonOutputTest {
     @Test
     void nodeStatus() {
         assertThat(NodeStatusJson.of(
-                        "127.0.0.1:7402", ResponseFixtures.status("n2", NodeRole.FOLLOWER, "n1", 41, "8f0c"), false))
+                        "127.0.0.1:7402", ResponseFixtures.status("n2", NodeRole.NODE_ROLE_FOLLOWER, "n1", 41, "8f0c")))
                 .hasToString("""
                         {"address":"127.0.0.1:7402","id":"n2","cluster":"local","role":"follower","leader":"n1",\
                         "ready":true,"not_ready_reason":null,"version":"0.1.0","feature_level":1,"supported_feature_level":2,"uptime_millis":75000,"term":3,\

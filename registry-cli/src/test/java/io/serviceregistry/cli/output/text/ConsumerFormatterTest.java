@@ -15,9 +15,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ConsumerFormatterTest {
     @Test
     void theServiceOfAConsumerIsMarkedAsSelfReported() {
-        var row = new ConsumerPage.Usage("anonymous", "10.0.0.1", "grpc", 1, Duration.ZERO, false, "", List.of("n1"));
-        var page = new ConsumerPage(
-                null, List.of(row, row.withReportedService("orders")), List.of(), Duration.ZERO, true, "", "");
+        var row =
+                new ConsumerPage.Usage("anonymous", "10.0.0.1", "grpc", 1, Duration.ZERO, false, "", List.of("n1"), "");
+        var named = new ConsumerPage.Usage(
+                "anonymous", "10.0.0.1", "grpc", 1, Duration.ZERO, false, "", List.of("n1"), "orders");
+        var page = new ConsumerPage(null, List.of(row, named), List.of(), Duration.ZERO, true, "", "");
 
         assertThat(String.join("\n", ConsumerFormatter.table(page).lines(ColorMode.PLAIN)))
                 .containsPattern("SELF-REPORTED.*\n.* -\n.* orders");

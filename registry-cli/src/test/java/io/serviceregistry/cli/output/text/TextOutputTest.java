@@ -10,21 +10,21 @@ import io.serviceregistry.cli.cluster.MemberStatusReport;
 import io.serviceregistry.cli.output.ColorMode;
 import io.serviceregistry.cli.testkit.ResponseFixtures;
 import io.serviceregistry.client.Drain;
-import io.serviceregistry.client.DrainPage;
+import io.serviceregistry.client.DrainEffect;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.EmptyReason;
 import io.serviceregistry.client.InstanceSelection;
-import io.serviceregistry.client.NamespaceSummary;
-import io.serviceregistry.client.NodeRole;
-import io.serviceregistry.client.NodeStatus;
-import io.serviceregistry.client.OverrideAnswer;
 import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.ServiceInstances;
-import io.serviceregistry.client.StateAgreement;
 import io.serviceregistry.client.StatusOverride;
+import io.serviceregistry.proto.v1.NamespaceSummary;
+import io.serviceregistry.proto.v1.NodeRole;
+import io.serviceregistry.proto.v1.ServiceKey;
+import io.serviceregistry.proto.v1.StatusResponse;
+import io.serviceregistry.proto.v1.ZoneKey;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class TextOutputTest {
@@ -60,14 +60,22 @@ class TextOutputTest {
     @Test
     void overrideShowsItsScopeAndExpiry() {
         StatusOverride zone =
-                new StatusOverride(OverrideScope.zone("default", "a"), EffectiveStatus.DOWN, "power", "bob", 0);
+                new StatusOverride(OverrideScope.zone("default", "a"), EffectiveStatus.DOWN, "power", "bob", 0, "");
         assertThat(StatusOverrideFormatter.line(zone)).isEqualTo("DOWN by zone default/a: power (bob)");
-        assertThat(StatusOverrideFormatter.line(zone.withSetBy("jwt:eva"))).endsWith("power (bob), set by jwt:eva");
-        var all = InstanceSelection.in("default");
-        var service =
-                new DrainPage.Entry(all.withService("payments"), EffectiveStatus.DRAINING, "", "", 180_000, List.of());
-        var listedZone = new DrainPage.Entry(all.withZone("a"), EffectiveStatus.DOWN, "power", "bob", 0, List.of())
-                .withSetBy("jwt:eva");
+        var signed = new StatusOverride(zone.scope(), zone.status(), "power", "bob", 0, "jwt:eva");
+        assertThat(StatusOverrideFormatter.line(signed)).endsWith("power (bob), set by jwt:eva");
+        var service = io.serviceregistry.proto.v1.Override.newBuilder()
+                .setService(ServiceKey.newBuilder().setNamespace("default").setService("payments"))
+                .setStatus(io.serviceregistry.proto.v1.EffectiveStatus.EFFECTIVE_STATUS_DRAINING)
+                .setExpiresAtMillis(180_000)
+                .build();
+        var listedZone = io.serviceregistry.proto.v1.Override.newBuilder()
+                .setZone(ZoneKey.newBuilder().setNamespace("default").setZone("a"))
+                .setStatus(io.serviceregistry.proto.v1.EffectiveStatus.EFFECTIVE_STATUS_DOWN)
+                .setReason("power")
+                .setOwner("bob")
+                .setSetBy("jwt:eva")
+                .build();
         assertThat(StatusOverrideFormatter.table(List.of(service, listedZone), 120_000)
                         .lines(ColorMode.PLAIN))
                 .containsExactly(
@@ -80,40 +88,46 @@ class TextOutputTest {
     void warnsIfAnOverrideMatchesNoInstance() {
         Drain request =
                 Drain.of(InstanceSelection.in("default").withService("paymets")).withStatus(EffectiveStatus.DOWN);
-        assertThat(StatusOverrideFormatter.set(
-                        request,
-                        Duration.ZERO,
-                        new OverrideAnswer(ResponseFixtures.header(), OptionalLong.of(0)),
-                        false))
+        assertThat(StatusOverrideFormatter.set(request, effectOn(0), false))
                 .containsExactly(
                         "Override of service default/paymets: DOWN, revision 9",
                         "No instance matches yet: the override applies to instances that register later.");
-        for (OptionalLong registered : List.of(OptionalLong.of(3), OptionalLong.empty())) {
-            assertThat(StatusOverrideFormatter.set(
-                            request, Duration.ZERO, new OverrideAnswer(ResponseFixtures.header(), registered), false))
-                    .containsExactly("Override of service default/paymets: DOWN, revision 9");
-        }
+        assertThat(StatusOverrideFormatter.set(request, effectOn(3), false))
+                .containsExactly("Override of service default/paymets: DOWN, revision 9");
+    }
+
+    private static DrainEffect effectOn(int registered) {
+        return new DrainEffect(ResponseFixtures.header(), registered, List.of(), Map.of(), Duration.ZERO);
     }
 
     @Test
     void namespacesInATable() {
-        assertThat(ServiceFormatter.namespaces(List.of(new NamespaceSummary("default", 2, 1, 0, 5, 4)))
+        assertThat(ServiceFormatter.namespaces(List.of(NamespaceSummary.newBuilder()
+                                .setNamespace("default")
+                                .setServices(2)
+                                .setImpairedServices(1)
+                                .setTotal(5)
+                                .setHealthy(4)
+                                .build()))
                         .lines(ColorMode.PLAIN))
                 .containsExactly(
-                        "NAMESPACE  SERVICES  NOT HEALTHY  HELD  HEALTHY  TOTAL",
-                        "default    2         1            0     4        5");
+                        "NAMESPACE  SERVICES  NOT HEALTHY  HELD  HEALTHY  TOTAL  KEYS  SESSIONS  OVERRIDES",
+                        "default    2         1            0     4        5      0     0         0");
     }
 
     @Test
     void memberShowsTheIndexOfItsLastConsistencyCheck() {
-        assertThat(agreed(new StateAgreement(3_000, 2_990, List.of("n1"), null)))
-                .isEqualTo("2990, not at 3000");
-        assertThat(agreed(new StateAgreement(3_000, 3_000, List.of("n1"), null)))
-                .isEqualTo("3000");
+        assertThat(agreed(3_000, 2_990)).isEqualTo("2990, not at 3000");
+        assertThat(agreed(3_000, 3_000)).isEqualTo("3000");
     }
 
-    private static String agreed(StateAgreement agreement) {
-        NodeStatus status = ResponseFixtures.status("n1", NodeRole.FOLLOWER, "n2", 3_005, "8f0c", agreement);
+    private static String agreed(long comparedIndex, long agreedIndex) {
+        StatusResponse status =
+                ResponseFixtures.status("n1", NodeRole.NODE_ROLE_FOLLOWER, "n2", 3_005, "8f0c").toBuilder()
+                        .setComparedIndex(comparedIndex)
+                        .setAgreedIndex(agreedIndex)
+                        .addNotCompared("n1")
+                        .build();
         MemberStatusReport member = new MemberStatusReport(
                 new MemberDescriptor("n1", "127.0.0.1:7401", null, "127.0.0.1:7701", null, null),
                 status,

@@ -119,12 +119,11 @@ public final class OrderCommand implements Callable<Integer> {
     }
 
     /**
-     * Creates a channel that resolves the payment service through the registry. Without {@code withPolicy("")} the resolver would supply a
-     * service config, which replaces the channel's whole default config, including its retry policy. Unlike gRPC's
-     * {@code round_robin}, the registry's policy ejects a hung instance before its lease expires.
+     * Creates a channel that resolves the payment service through the registry. Unlike gRPC's {@code round_robin},
+     * the registry's policy ejects a hung instance before its lease expires.
      */
     private ManagedChannel channel(RegistryClient client) {
-        ResolverOptions options = ResolverOptions.DEFAULT.withPolicy("").withView(this::configure);
+        ResolverOptions options = ResolverOptions.DEFAULT.withView(this::configure);
         NameResolverRegistry.getDefaultRegistry().register(RegistryNameResolverProvider.of(client, options));
         return NettyChannelBuilder.forTarget(failover ? "registry:///payment?failover" : "registry:///payment")
                 .usePlaintext()

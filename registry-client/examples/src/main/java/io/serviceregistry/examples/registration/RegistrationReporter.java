@@ -35,7 +35,7 @@ public final class RegistrationReporter implements RegistrationListener {
         } else if (current instanceof RegistrationState.Rejected rejected) {
             out.accept("rejected: " + rejected.cause().getMessage());
         }
-        if (current.isFinal()) {
+        if (current.isFinal() || current instanceof RegistrationState.Fenced) {
             finalState.complete(current);
         }
     }

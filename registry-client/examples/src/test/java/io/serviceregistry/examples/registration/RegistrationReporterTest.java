@@ -35,7 +35,7 @@ class RegistrationReporterTest {
     }
 
     @Test
-    void completesOnlyInAFinalState() {
+    void completesOnlyIfTheProcessMustExit() {
         transition(
                 new Registering(0), new Registered(7, 1), new Unreachable(7, 1, Instant.EPOCH), new Registered(7, 1));
         assertThat(reporter.finalState()).isNotDone();

@@ -3,9 +3,6 @@ package io.serviceregistry.client.internal.backup;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.serviceregistry.client.BackupDamagedException;
-import io.serviceregistry.client.BackupProgress;
-import io.serviceregistry.client.BackupSummary;
 import io.serviceregistry.client.ErrorDetails;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.Outcome;
@@ -13,6 +10,7 @@ import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.CallRetrySafety;
+import io.serviceregistry.client.internal.call.FailureDiagnosis;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.call.TransportErrorFormatter;
@@ -60,14 +58,14 @@ public final class BackupDownloader {
             tried.add(node);
             try {
                 fetch(node, file, read, progress);
-                BackupSummary summary = BackupFileVerifier.verify(file, verifiedBytes -> {});
+                BackupSummary summary = BackupFileVerifier.verify(file);
                 selector.markHealthy(node);
                 return summary;
             } catch (StatusRuntimeException e) {
                 AttemptFailure attempt = new AttemptFailure(e.getStatus(), e.getTrailers(), true);
                 RegistryException failure =
                         GrpcExceptionMapper.toException(attempt, CallRetrySafety.READ, "Backup at " + node);
-                if (GrpcExceptionMapper.isNotARegistryNode(attempt)) {
+                if (FailureDiagnosis.isNotARegistryNode(attempt)) {
                     selector.markWrongAddress(node);
                 } else {
                     selector.markFailed(node, nowNanos.getAsLong());

@@ -1,8 +1,6 @@
 package io.serviceregistry.client.internal.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.serviceregistry.client.BackupDamagedException;
-import io.serviceregistry.client.BackupSummary;
 import io.serviceregistry.proto.v1.BackupHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,6 +25,11 @@ public final class BackupFileVerifier {
     private static final int MAX_HEADER_BYTES = 1 << 20;
 
     private BackupFileVerifier() {}
+
+    /** Verifies a file like {@link #verify(Path, LongConsumer)}, without reporting the progress. */
+    public static BackupSummary verify(Path file) throws IOException {
+        return verify(file, verifiedBytes -> {});
+    }
 
     /**
      * Verifies a backup file and returns the summary in its header.

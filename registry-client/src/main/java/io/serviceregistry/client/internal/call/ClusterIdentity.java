@@ -6,7 +6,7 @@ import io.serviceregistry.proto.v1.ResponseHeader;
  * Identifies the cluster that issued a revision, a log index, a registry time or a lease id. These counters are meaningless in another
  * cluster, even one with the same cluster id.
  *
- * @param foundingId the bootstrap id, or 0 below feature level 6
+ * @param foundingId the bootstrap id, or 0 if the cluster has none yet
  */
 public record ClusterIdentity(String clusterId, long foundingId) {
     public static final ClusterIdentity UNKNOWN = new ClusterIdentity("", 0);

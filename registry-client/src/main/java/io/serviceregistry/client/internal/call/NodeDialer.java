@@ -205,7 +205,7 @@ public final class NodeDialer implements ConnectionGate {
     }
 
     private void onDialEnded(Dial dial, @Nullable Throwable error) {
-        if (!dial.equals(dials.get(dial.address()))) {
+        if (dial != dials.get(dial.address())) {
             return;
         }
         if (error == null) {
@@ -228,14 +228,14 @@ public final class NodeDialer implements ConnectionGate {
 
     private void recordFailure(Dial dial, AttemptFailure failure) {
         String address = dial.address();
-        awaited = dial.equals(awaited) ? null : awaited;
+        awaited = dial == awaited ? null : awaited;
         failed.add(address);
         failures++;
         if (SystemErrors.isConnectionRefused(failure.getCause())) {
             stopped.add(address);
         }
         lastFailure = new Failure(address, failure, loop.nowNanos(), (1 + random.nextDouble()) / 2);
-        if (GrpcExceptionMapper.isNotARegistryNode(failure)) {
+        if (FailureDiagnosis.isNotARegistryNode(failure)) {
             selector.markWrongAddress(address);
         } else {
             selector.markFailed(address, loop.nowNanos());
@@ -251,7 +251,7 @@ public final class NodeDialer implements ConnectionGate {
 
     private void resume(String address) {
         Dial winner = dials.remove(address);
-        if (isRestart() || dials.size() > selector.ring().size() / 2 || (winner != null && !winner.equals(awaited))) {
+        if (isRestart() || dials.size() > selector.ring().size() / 2 || (winner != null && winner != awaited)) {
             slowUntilNanos = loop.nowNanos() + AttemptTimeouts.SLOW_PERIOD_NANOS;
         }
         stopped.clear();

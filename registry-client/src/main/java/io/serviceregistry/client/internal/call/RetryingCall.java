@@ -49,7 +49,7 @@ final class RetryingCall<Q, R> {
     private @Nullable RegistryException finalError; // if set, the call only waits for its pending attempts
     private int timeouts;
     private int failures;
-    private @Nullable RegistryException unsupported; // from a node that lacks the method or the link
+    private @Nullable RegistryException notLinked; // from a node that lacks the link
     private @Nullable RegistryException nodeError; // last node-specific error, such as NO_LEADER
     private @Nullable RegistryException tlsError; // last TLS handshake failure
 
@@ -257,14 +257,14 @@ final class RetryingCall<Q, R> {
         String address = attempt.address;
         long now = caller.nowNanos();
         RegistryException error = asException(address, failure, now);
-        nodeError = GrpcExceptionMapper.isNodeSpecific(error) ? error : nodeError;
-        caller.recordLastFailure(GrpcExceptionMapper.isDefinitive(error) ? null : error);
-        boolean notANode = GrpcExceptionMapper.isNotARegistryNode(failure);
+        nodeError = ErrorClassifier.isNodeSpecific(error) ? error : nodeError;
+        caller.recordLastFailure(ErrorClassifier.isDefinitive(error) ? null : error);
+        boolean notANode = FailureDiagnosis.isNotARegistryNode(failure);
         if (notANode) {
             caller.selector.markWrongAddress(address);
         } else if (call.isFederation()
                 ? FederationErrors.isNodeUnhealthy(error)
-                : GrpcExceptionMapper.isNodeUnhealthy(error)) {
+                : ErrorClassifier.isNodeUnhealthy(error)) {
             caller.selector.markFailed(address, now);
         } else {
             caller.selector.markHealthy(address);
@@ -272,7 +272,7 @@ final class RetryingCall<Q, R> {
         maybeApplied |= error.outcome() == Outcome.INDETERMINATE;
         pending.remove(attempt);
         failures += attempt.hedged ? 0 : 1;
-        boolean timedOut = GrpcExceptionMapper.isTimeout(failure);
+        boolean timedOut = FailureDiagnosis.isTimeout(failure);
         if (timedOut && timeouts > 0 && nodeError == null) {
             caller.timeouts.onSlowCall(now);
         }
@@ -286,10 +286,10 @@ final class RetryingCall<Q, R> {
             }
         }
         if (finalError != null) {
-            failCall(finalError.isRetrySafe() || GrpcExceptionMapper.isDefinitive(error) ? error : finalError);
+            failCall(finalError.isRetrySafe() || ErrorClassifier.isDefinitive(error) ? error : finalError);
             return;
         }
-        if (call.skipsOlderNodes() && handleUnsupported(error)) {
+        if (call.isFederation() && handleMissingLink(error)) {
             return;
         }
         if (!error.isRetrySafe() || caller.isClosed() || enough || tlsFailsOnAllNodes()) {
@@ -300,9 +300,9 @@ final class RetryingCall<Q, R> {
             retryAfter(0); // no node was loaded, so no backoff is needed
             return;
         }
-        boolean elsewhere = GrpcExceptionMapper.isNodeSpecific(error) && hasUntriedNodes();
+        boolean elsewhere = ErrorClassifier.isNodeSpecific(error) && hasUntriedNodes();
         long retryAfterNanos =
-                elsewhere ? 0 : GrpcExceptionMapper.retryDelay(failure).toNanos();
+                elsewhere ? 0 : FailureDiagnosis.retryDelay(failure).toNanos();
         if (!retryScheduled) {
             retryWithBackoff(error, retryAfterNanos, now);
         }
@@ -331,25 +331,20 @@ final class RetryingCall<Q, R> {
         }
     }
 
-    /**
-     * Tries each other node once if a node runs an older release or has not applied a new link yet. Returns false if the error needs the
-     * usual handling instead.
-     */
-    private boolean handleUnsupported(RegistryException error) {
-        if (FederationErrors.isOlderNode(error)
-                || (call.kind() == CallRetrySafety.READ && FederationErrors.isNotLinked(error))) {
-            unsupported = error;
+    /** Tries each other node once if a node has not applied a new link yet. Returns false if the error needs the usual handling instead. */
+    private boolean handleMissingLink(RegistryException error) {
+        if (call.kind() == CallRetrySafety.READ && FederationErrors.isNotLinked(error)) {
+            notLinked = error;
         } else if (!error.isRetrySafe()) {
             return false;
         }
-        if (unsupported == null) {
+        if (notLinked == null) {
             return false;
         }
         if (hasUntriedNodes() && !caller.isClosed() && caller.nowNanos() - limits.deadlineAtNanos() < 0) {
             retryAfter(0);
-        } else if (pending.isEmpty() || call.isFederation()) {
-            // A pending attempt may be at a newer node. Federation calls do not wait, because failover has a fallback.
-            failCall(unsupported);
+        } else {
+            failCall(notLinked);
         }
         return true;
     }
@@ -365,7 +360,7 @@ final class RetryingCall<Q, R> {
     private RegistryException asException(String address, AttemptFailure failure, long nowNanos) {
         String node = caller.selector.describe(address);
         String context = call.name() + " at " + node;
-        if (!GrpcExceptionMapper.isTimeout(failure)) {
+        if (!FailureDiagnosis.isTimeout(failure)) {
             return GrpcExceptionMapper.toException(failure, call.kind(), context);
         }
         // Report the elapsed time of the whole call, not only that of the last attempt.
@@ -392,12 +387,12 @@ final class RetryingCall<Q, R> {
     private void failCall(RegistryException last) {
         finalError = last;
         boolean decided =
-                GrpcExceptionMapper.isDefinitive(last) || (call.kind() == CallRetrySafety.READ && !last.isRetrySafe());
+                ErrorClassifier.isDefinitive(last) || (call.kind() == CallRetrySafety.READ && !last.isRetrySafe());
         if (!decided && !pending.isEmpty()) {
             return;
         }
         cancelPending();
-        if (!maybeApplied || GrpcExceptionMapper.isDefinitive(last)) {
+        if (!maybeApplied || ErrorClassifier.isDefinitive(last)) {
             result.completeExceptionally(reason(last));
             return;
         }

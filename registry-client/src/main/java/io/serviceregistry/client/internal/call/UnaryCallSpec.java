@@ -2,12 +2,8 @@ package io.serviceregistry.client.internal.call;
 
 import io.grpc.MethodDescriptor;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
-import io.serviceregistry.proto.v1.DiagnosticsServiceGrpc;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
-import io.serviceregistry.proto.v1.IncidentServiceGrpc;
-import io.serviceregistry.proto.v1.QuotaServiceGrpc;
 import io.serviceregistry.proto.v1.ResponseHeader;
-import io.serviceregistry.proto.v1.TrafficServiceGrpc;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -57,15 +53,6 @@ record UnaryCallSpec<Q, R>(
 
     boolean isAdmin() {
         return AdminServiceGrpc.SERVICE_NAME.equals(method.getServiceName());
-    }
-
-    /** Returns true if the call should move to another node if one runs a release that lacks the method. */
-    boolean skipsOlderNodes() {
-        return isFederation()
-                || TrafficServiceGrpc.SERVICE_NAME.equals(method.getServiceName())
-                || QuotaServiceGrpc.SERVICE_NAME.equals(method.getServiceName())
-                || IncidentServiceGrpc.SERVICE_NAME.equals(method.getServiceName())
-                || method.equals(DiagnosticsServiceGrpc.getListConsumersMethod());
     }
 
     boolean isFederation() {

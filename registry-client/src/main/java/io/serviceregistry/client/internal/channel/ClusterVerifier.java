@@ -17,8 +17,6 @@ import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.DescribeSignOnRequest;
 import io.serviceregistry.proto.v1.DescribeSignOnResponse;
 import io.serviceregistry.proto.v1.ResponseHeader;
-import io.serviceregistry.proto.v1.WhoAmIRequest;
-import io.serviceregistry.proto.v1.WhoAmIResponse;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -78,22 +76,14 @@ final class ClusterVerifier {
         return verification.result();
     }
 
-    /** Nodes before release 1.3.0 lack DescribeSignOn. It is preferred, because a node that cannot serve reads responds to it too. */
+    /** Uses DescribeSignOn, because a node that cannot serve reads responds to it too. */
     private static CompletableFuture<ResponseHeader> identify(Channel channel, Connection connection) {
         return send(
                         channel,
                         connection,
                         AccessServiceGrpc.getDescribeSignOnMethod(),
                         DescribeSignOnRequest.getDefaultInstance())
-                .thenApply(DescribeSignOnResponse::getHeader)
-                .exceptionallyCompose(failure -> statusOf(failure).getCode() == Status.Code.UNIMPLEMENTED
-                        ? send(
-                                        channel,
-                                        connection,
-                                        AccessServiceGrpc.getWhoAmIMethod(),
-                                        WhoAmIRequest.getDefaultInstance())
-                                .thenApply(WhoAmIResponse::getHeader)
-                        : CompletableFuture.failedFuture(failure));
+                .thenApply(DescribeSignOnResponse::getHeader);
     }
 
     /** Sends a request on the given connection, and fails if the channel has replaced that. */

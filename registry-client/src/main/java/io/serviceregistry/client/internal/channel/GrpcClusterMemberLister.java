@@ -2,6 +2,7 @@ package io.serviceregistry.client.internal.channel;
 
 import io.serviceregistry.client.internal.call.RegistryRpcs;
 import io.serviceregistry.client.internal.member.ClusterMemberLister;
+import io.serviceregistry.internal.LastKnownHostResolver;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.ListMembersResponse;
 import io.serviceregistry.proto.v1.ResponseHeader;
@@ -10,6 +11,7 @@ import io.serviceregistry.proto.v1.StatusResponse;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +24,7 @@ public final class GrpcClusterMemberLister implements ClusterMemberLister {
     private final RegistryRpcs calls;
     private final NodeChannelPool channels;
     private final Executor blocking;
+    private final LastKnownHostResolver resolver = new LastKnownHostResolver(InetAddress::getAllByName);
 
     /** Creates a source that resolves host names on the {@code blocking} executor. */
     public GrpcClusterMemberLister(RegistryRpcs calls, NodeChannelPool channels, Executor blocking) {
@@ -49,8 +52,25 @@ public final class GrpcClusterMemberLister implements ClusterMemberLister {
     }
 
     @Override
+    public CompletableFuture<Boolean> isAnyAdvertised(List<String> configured, List<String> advertised) {
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> configured.stream().anyMatch(address -> isAmong(NodeAddress.of(address), advertised)),
+                    blocking);
+        } catch (RuntimeException | Error e) {
+            return CompletableFuture.failedFuture(e); // the client is closed, or no thread is available
+        }
+    }
+
+    @Override
     public void retainConnections(Collection<String> addresses) {
         channels.closeAllExcept(addresses);
+    }
+
+    private boolean isAmong(NodeAddress address, List<String> advertised) {
+        return advertised.stream()
+                .map(NodeAddress::of)
+                .anyMatch(own -> own.port() == address.port() && resolver.isSameHost(address.host(), own.host()));
     }
 
     /** Throws if the host cannot be resolved. With a channel to such a host, gRPC would log warnings for as long as the channel exists. */

@@ -8,7 +8,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.serviceregistry.client.internal.call.AttemptFailure;
-import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
+import io.serviceregistry.client.internal.call.FailureDiagnosis;
 import io.serviceregistry.client.internal.channel.WatchConnectionPool.Connection;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import io.serviceregistry.client.internal.watch.WatchStreams;
@@ -217,7 +217,7 @@ public final class GrpcWatchStreams implements WatchStreams {
                     callsById.remove(id);
                     AttemptFailure failure =
                             new AttemptFailure(Status.fromThrowable(error), Status.trailersFromThrowable(error), true);
-                    if (!GrpcExceptionMapper.isReportedByNode(failure)) {
+                    if (!FailureDiagnosis.isReportedByNode(failure)) {
                         connection.onBroken(group);
                     }
                     connection.releaseSlot();

@@ -2,7 +2,7 @@ package io.serviceregistry.client.internal.channel;
 
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
-import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
+import io.serviceregistry.client.internal.call.FailureDiagnosis;
 import io.serviceregistry.client.internal.tls.ClientTlsContexts;
 import io.serviceregistry.client.internal.tls.TlsErrorInterceptor;
 import io.serviceregistry.internal.AddressOrder;
@@ -67,7 +67,7 @@ final class NodeChannelFactory {
                 .channelFactory(sockets, InetSocketAddress.class)
                 .intercept(
                         new RootContextInterceptor(), new TlsErrorInterceptor(address, tls != null, loggedTlsFailures))
-                .maxInboundMessageSize(GrpcExceptionMapper.MAX_RESPONSE_BYTES)
+                .maxInboundMessageSize(FailureDiagnosis.MAX_RESPONSE_BYTES)
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(
                         singleAddress ? SINGLE_ADDRESS_KEEPALIVE_TIMEOUT_SECONDS : KEEPALIVE_TIMEOUT_SECONDS,

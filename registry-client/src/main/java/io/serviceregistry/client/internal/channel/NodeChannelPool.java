@@ -351,7 +351,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
         }
         if (state == ConnectivityState.TRANSIENT_FAILURE) {
             discard(address, shared);
-        } else if (shared.equals(channels.get(address))) {
+        } else if (shared == channels.get(address)) {
             listener.accept(address, state);
             if (state != ConnectivityState.CONNECTING) {
                 endHandshake(address, shared, state);

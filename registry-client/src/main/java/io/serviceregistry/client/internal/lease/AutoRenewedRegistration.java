@@ -13,16 +13,18 @@ import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.RegistrationState;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
-import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
+import io.serviceregistry.client.internal.call.ErrorClassifier;
 import io.serviceregistry.client.internal.call.HomeRoute;
 import io.serviceregistry.client.internal.call.RetryLog;
 import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
+import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -55,8 +57,9 @@ public final class AutoRenewedRegistration implements RenewalListener {
     private final InstanceUpdateSender updates;
 
     private volatile @Nullable RegistryException failure; // last Register failure; null once registered
-    private volatile boolean reclaimWhenVacant;
     private boolean closing;
+    private Departure departure = Departure.PLANNED;
+    private volatile boolean crashRecorded;
     private @Nullable PendingRegistration pending;
     private @Nullable PreviousHomeLease previousHome;
     private volatile long leaseId; // the last lease granted, or 0
@@ -89,11 +92,6 @@ public final class AutoRenewedRegistration implements RenewalListener {
         loop.execute(this::registerAgain);
     }
 
-    /** Makes a replaced registration wait for its id instead of terminating. Thread-safe. */
-    public void reclaimWhenVacant() {
-        reclaimWhenVacant = true;
-    }
-
     /** Returns the holder of the current registration state. Thread-safe. */
     public RegistrationStateHolder state() {
         return state;
@@ -124,6 +122,11 @@ public final class AutoRenewedRegistration implements RenewalListener {
         });
     }
 
+    /** Returns true once the registry has recorded a crash of this instance. Thread-safe. */
+    public boolean isCrashRecorded() {
+        return crashRecorded;
+    }
+
     public RegistrationOptions options() {
         return options;
     }
@@ -137,8 +140,9 @@ public final class AutoRenewedRegistration implements RenewalListener {
      * Changes the spec. The future completes, without a timeout, once the registry has acknowledged the change. Thread-safe.
      *
      * @param change must not modify the fields that only registration sets: key, endpoints, tags, zone and lease
+     * @param assigned the fields to send even if they keep their value
      */
-    public CompletableFuture<Void> change(UnaryOperator<InstanceSpec> change) {
+    public CompletableFuture<Void> change(UnaryOperator<InstanceSpec> change, UpdatableField... assigned) {
         CompletableFuture<Void> acknowledged = new CompletableFuture<>();
         loop.execute(() -> {
             if (state.current().isFinal() || closing) {
@@ -148,19 +152,26 @@ public final class AutoRenewedRegistration implements RenewalListener {
                                 new IllegalStateException("registration: " + state.current() + " (expected: open)")));
                 return;
             }
-            desired.change(change.apply(desired.current()), acknowledged);
+            desired.change(change.apply(desired.current()), List.of(assigned), acknowledged);
+            failChangesIfFenced();
             updates.sendPending();
         });
         return acknowledged;
     }
 
-    /** Closes the registration within the timeout, and deregisters the instance if the options require it. Idempotent and thread-safe. */
+    /** Closes the registration as a planned stop, unless the JVM is exiting because of a crash. */
     public CompletableFuture<Void> close(Duration timeout) {
+        return close(timeout, JvmExitCause.current());
+    }
+
+    /** Closes the registration within the timeout, and deregisters the instance if the options require it. Idempotent and thread-safe. */
+    public CompletableFuture<Void> close(Duration timeout, Departure reported) {
         loop.execute(() -> {
             if (closing || state.current().isFinal()) {
                 return;
             }
             closing = true;
+            departure = reported;
             releasePreviousHome();
             env.renewer().stopRenewing(leaseId);
             if (!options.deregisterOnClose() || (!hasLease && pending == null)) {
@@ -228,7 +239,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
     }
 
     private void registerAgain() {
-        if (state.isReplaced()) {
+        if (state.isFenced()) {
             startRegistering(RegisterCondition.ifAbsent(), true);
             return;
         }
@@ -237,16 +248,16 @@ public final class AutoRenewedRegistration implements RenewalListener {
     }
 
     private void startRegistering(RegisterCondition condition, boolean reclaiming) {
-        becomeUnregistered();
+        becomeUnregistered(state.isFenced());
         epoch.runWithPermit(() -> createRequest(condition, reclaiming));
     }
 
-    private void becomeUnregistered() {
+    private void becomeUnregistered(boolean fenced) {
         epoch.next();
         hasLease = false;
         pending = null;
         updates.stop();
-        state.transitionTo(new RegistrationState.Registering(leaseId));
+        state.transitionTo(fenced ? new RegistrationState.Fenced(leaseId) : new RegistrationState.Registering(leaseId));
     }
 
     private void createRequest(RegisterCondition condition, boolean reclaiming) {
@@ -330,22 +341,25 @@ public final class AutoRenewedRegistration implements RenewalListener {
         } else if (error.reason() == ErrorReason.REQUEST_TOO_OLD) {
             env.calls().releaseId(attempt.id());
             reclaim(attempt);
-        } else if (attempt.maybeApplied && !GrpcExceptionMapper.isDefinitive(error)) {
+        } else if (attempt.maybeApplied && !ErrorClassifier.isDefinitive(error)) {
             epoch.retry(error, () -> register(attempt));
         } else {
             env.calls().releaseId(attempt.id());
             pending = null;
             boolean first = leaseId == 0;
+            // On an old node, each further attempt would register the instance and remove it again.
+            boolean unsupported = error.reason() == ErrorReason.FEATURE_LEVEL_TOO_LOW
+                    && !attempt.spec.exclusiveTags().isEmpty();
             if (closing) {
                 terminate(new RegistrationState.Closed());
-            } else if (first && (GrpcExceptionMapper.isInvalidRequest(error) || taken)) {
+            } else if (first && (ErrorClassifier.isInvalidRequest(error) || taken || unsupported)) {
                 log.warn("Cannot register {}: {}", attempt.spec.key(), error.getMessage());
                 desired.failWaiters(error);
                 terminate(new RegistrationState.Rejected(error));
             } else {
                 // The cause (registry full, access denied, no leader) may clear, so a healthy process keeps retrying.
                 // An expired replacement may recover in the meantime, so its condition is not reused.
-                Runnable startOver = state.isReplaced()
+                Runnable startOver = state.isFenced()
                         ? this::registerAgain
                         : () -> startRegistering(attempt.condition, attempt.reclaiming);
                 epoch.retry(error, lost != null ? () -> reclaim(lost) : startOver);
@@ -382,7 +396,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
             // The lease has not been renewed since it was granted, so make it due immediately.
             long longAgo = env.scheduler().nowNanos() - TimeUnit.MILLISECONDS.toNanos(ttlMillis);
             acceptLease(lost, header, adopted.getLeaseId(), adopted.getRegisteredRevision(), ttlMillis, longAgo);
-        } else if (condition != null && !closing && !state.isReplaced()) {
+        } else if (condition != null && !closing && !state.isFenced()) {
             startRegistering(condition, true);
         } else if (closing) {
             terminate(new RegistrationState.Closed());
@@ -392,10 +406,18 @@ public final class AutoRenewedRegistration implements RenewalListener {
     }
 
     private void deregister() {
-
+        DeregisterRequest.Builder request = ClientRequestMapper.deregister(key, leaseId) // never removes a newer one
+                .setReason(departure.reason())
+                .setCrashed(departure.crashed());
         epoch.onCompletion(
-                env.calls().deregister(ClientRequestMapper.deregister(key, leaseId)), // never removes a newer one
+                env.calls().deregister(request),
                 response -> {
+                    crashRecorded = departure.crashed() && response.getReasonRecorded();
+                    if (departure.crashed() && !crashRecorded) {
+                        log.warn(
+                                "The registry recorded the crash of {} as a planned stop, because its upgrade to 2.0 is not final",
+                                key);
+                    }
                     state.onDeregistered(response.getHeader().getRevision());
                     terminate(new RegistrationState.Closed());
                 },
@@ -444,15 +466,25 @@ public final class AutoRenewedRegistration implements RenewalListener {
     }
 
     private void fence() {
-        boolean reclaims = reclaimWhenVacant && !closing;
-        state.onReplaced(reclaims);
-        if (!reclaims) {
-            terminate(closing ? new RegistrationState.Closed() : new RegistrationState.Fenced(leaseId));
+        if (closing) {
+            terminate(new RegistrationState.Closed());
             return;
         }
+        if (!state.isFenced()) {
+            log.warn("Fenced: a newer registration has replaced {}; registering again once that one has ended", key);
+        }
         env.renewer().stopRenewing(leaseId);
-        becomeUnregistered();
+        becomeUnregistered(true);
+        failChangesIfFenced();
         new VacancyPoller(env, epoch, key, condition -> startRegistering(condition, true)).schedule();
+    }
+
+    /** Fails the futures of changes, so that a replaced process can shut down. The changes remain in the desired spec. */
+    private void failChangesIfFenced() {
+        if (state.isFenced()) {
+            desired.failWaiters(
+                    new IllegalStateException("registration: " + state.current() + " (expected: not replaced)"));
+        }
     }
 
     private void terminate(RegistrationState last) {

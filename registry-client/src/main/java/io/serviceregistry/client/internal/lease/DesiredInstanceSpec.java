@@ -28,14 +28,10 @@ final class DesiredInstanceSpec {
     private @Nullable InstanceSpec acknowledged;
 
     /** The fields sent since the last acknowledgement. An update that failed may still have been applied, so their values are unknown. */
-    private final Set<Field> sent = EnumSet.noneOf(Field.class);
+    private final Set<UpdatableField> sent = EnumSet.noneOf(UpdatableField.class);
 
-    private enum Field {
-        STATUS,
-        METADATA,
-        CHECKS,
-        WEIGHT
-    }
+    /** The fields that the application has set since the last update. Each is sent, because another client may have changed it. */
+    private final Set<UpdatableField> assigned = EnumSet.noneOf(UpdatableField.class);
 
     private record Waiter(long version, CompletableFuture<Void> future) {}
 
@@ -55,7 +51,8 @@ final class DesiredInstanceSpec {
     }
 
     /** Sets the desired spec. The future completes once the registry has acknowledged this spec or a later one. */
-    void change(InstanceSpec wanted, CompletableFuture<Void> future) {
+    void change(InstanceSpec wanted, List<UpdatableField> fields, CompletableFuture<Void> future) {
+        assigned.addAll(fields);
         desired = wanted;
         version++;
         waiters.add(new Waiter(version, future));
@@ -65,6 +62,9 @@ final class DesiredInstanceSpec {
     void acknowledged(InstanceSpec spec, long ackedVersion) {
         acknowledged = spec;
         sent.clear();
+        if (ackedVersion == version) {
+            assigned.clear();
+        }
         for (Iterator<Waiter> all = waiters.iterator(); all.hasNext(); ) {
             Waiter waiter = all.next();
             if (waiter.version <= ackedVersion) {
@@ -89,32 +89,34 @@ final class DesiredInstanceSpec {
     }
 
     /**
-     * Returns the update to send next, if any. It has only the fields that were changed or sent since the last acknowledgement, which
+     * Returns the update to send next, if any. It has only the fields that were set or sent since the last acknowledgement, which
      * preserves other clients' changes.
      */
     Optional<InstanceUpdate> nextUpdate(long leaseId) {
         InstanceSpec before = acknowledged;
         InstanceSpec now = desired;
+        sent.addAll(assigned);
+        assigned.clear();
         if (before == null || (before.equals(now) && sent.isEmpty())) {
             return Optional.empty();
         }
         InstanceUpdate update = InstanceUpdate.of(now.key(), leaseId);
-        if (include(Field.STATUS, before.status() != now.status())) {
+        if (include(UpdatableField.STATUS, before.status() != now.status())) {
             update = update.withStatus(now.status());
         }
-        if (include(Field.METADATA, !before.metadata().equals(now.metadata()))) {
+        if (include(UpdatableField.METADATA, !before.metadata().equals(now.metadata()))) {
             update = update.withMetadata(now.metadata());
         }
-        if (include(Field.CHECKS, !before.checks().equals(now.checks()))) {
+        if (include(UpdatableField.CHECKS, !before.checks().equals(now.checks()))) {
             update = update.withChecks(now.checks());
         }
-        if (include(Field.WEIGHT, before.weight() != now.weight())) {
+        if (include(UpdatableField.WEIGHT, before.weight() != now.weight())) {
             update = update.withWeight(now.weight());
         }
         return Optional.of(update);
     }
 
-    private boolean include(Field field, boolean changed) {
+    private boolean include(UpdatableField field, boolean changed) {
         if (changed) {
             sent.add(field);
         }

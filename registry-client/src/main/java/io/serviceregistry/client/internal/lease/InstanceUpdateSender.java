@@ -7,7 +7,7 @@ import io.serviceregistry.client.InstanceUpdate;
 import io.serviceregistry.client.LeaseReplacedException;
 import io.serviceregistry.client.LeaseUnknownException;
 import io.serviceregistry.client.RegistryException;
-import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
+import io.serviceregistry.client.internal.call.ErrorClassifier;
 import io.serviceregistry.client.internal.call.RegistrationRpcs;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.proto.v1.RequestId;
@@ -101,7 +101,7 @@ final class InstanceUpdateSender {
                 || error instanceof InstanceNotFoundException
                 || error.reason() == ErrorReason.WRONG_CLUSTER) {
             onLeaseLost.run();
-        } else if (GrpcExceptionMapper.isInvalidRequest(error)) {
+        } else if (ErrorClassifier.isInvalidRequest(error)) {
             desired.revert(error);
             scheduleRetry(error); // restores the acknowledged values, in case an earlier update was applied
         } else {

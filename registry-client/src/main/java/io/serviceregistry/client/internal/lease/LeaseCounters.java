@@ -21,7 +21,6 @@ public final class LeaseCounters {
     private final LongAdder unknown = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private final LongAdder unanswered = new LongAdder();
-    private final LongAdder fenced = new LongAdder();
     private final LongAdder rejected = new LongAdder();
     private final LongAdder closed = new LongAdder();
     private final LongAdder lost = new LongAdder();
@@ -55,9 +54,7 @@ public final class LeaseCounters {
     }
 
     void recordTermination(RegistrationState last) {
-        if (last instanceof RegistrationState.Fenced) {
-            fenced.increment();
-        } else if (last instanceof RegistrationState.Rejected) {
+        if (last instanceof RegistrationState.Rejected) {
             rejected.increment();
         } else {
             closed.increment();
@@ -86,12 +83,12 @@ public final class LeaseCounters {
     }
 
     /** Returns the registration counts, combined with the given numbers of open registrations. */
-    public ClientStats.Registrations registrations(long registering, long registered, long unreachable) {
+    public ClientStats.Registrations registrations(long registering, long registered, long unreachable, long fenced) {
         return new ClientStats.Registrations(
                 registering,
                 registered,
                 unreachable,
-                fenced.sum(),
+                fenced,
                 rejected.sum(),
                 closed.sum(),
                 lost.sum(),

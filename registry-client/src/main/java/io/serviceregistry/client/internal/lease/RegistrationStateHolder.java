@@ -21,7 +21,6 @@ public final class RegistrationStateHolder extends AwaitableState<RegistrationSt
     private final InstanceKey key;
     private final RegistrationListener listener;
     private final RegistrationDependencies env;
-    private volatile boolean replaced;
     private volatile RegistrationCounters counts = new RegistrationCounters(0, 0, 0);
     private volatile CompletableFuture<RegistrationState> settled = new CompletableFuture<>();
     private @Nullable AccessRefusedException refusal; // guarded by this
@@ -44,28 +43,15 @@ public final class RegistrationStateHolder extends AwaitableState<RegistrationSt
     }
 
     /**
-     * Returns a future that completes on the first successful registration or on termination. It fails if access is denied before then.
-     * Thread-safe.
+     * Returns a future that completes on the first successful registration, on fencing or on termination. It fails if access is denied
+     * before then. Thread-safe.
      */
     public CompletableFuture<RegistrationState> settled() {
         return settled;
     }
 
-    /** Returns true if another registration has taken the instance's id since the last lease was granted. */
-    public boolean isReplaced() {
-        return replaced;
-    }
-
-    void onReplaced(boolean reclaims) {
-        if (!replaced) {
-            log.warn(
-                    "Fenced: a newer registration has replaced {}. {}",
-                    key,
-                    reclaims
-                            ? "This process registers again once that one has ended"
-                            : "This process stays unregistered");
-        }
-        replaced = true;
+    boolean isFenced() {
+        return current() instanceof RegistrationState.Fenced;
     }
 
     void transitionTo(RegistrationState next) {
@@ -79,19 +65,19 @@ public final class RegistrationStateHolder extends AwaitableState<RegistrationSt
             }
             env.notifier().dispatch(() -> listener.stateChanged(previous, next));
         }
-        if (next instanceof RegistrationState.Registered || next.isFinal()) {
-            env.notifier().completions().execute(() -> settled.complete(next));
+        if (next instanceof RegistrationState.Registered || isFenced() || next.isFinal()) {
+            CompletableFuture<RegistrationState> awaited = settled;
+            env.notifier().completions().execute(() -> awaited.complete(next));
         }
     }
 
     /** Records that a lease was granted, before the state changes. */
     void onLeaseGranted(boolean first) {
-        replaced = false;
         if (!first) {
             counts = new RegistrationCounters(counts.renewals(), counts.recoveries(), counts.reRegistrations() + 1);
             env.renewer().counts().reRegistered();
-        } else if (refusal().isPresent()) {
-            settled = new CompletableFuture<>(); // the previous future failed with the access error
+        } else if (refusal().isPresent() || isFenced()) {
+            settled = new CompletableFuture<>(); // the previous future has reported that obstacle
         }
     }
 

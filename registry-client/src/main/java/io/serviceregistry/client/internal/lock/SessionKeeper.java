@@ -41,7 +41,7 @@ public final class SessionKeeper {
     /** A session, and the cluster in which its id is valid. */
     private record Opened(String namespace, ClusterConnection cluster, OpenSessionResponse response) {
         CompletableFuture<?> close() {
-            return closeIn(cluster.calls(), namespace, response.getSession().getId());
+            return closeIn(cluster.calls(), namespace, response.getSession().getId(), "");
         }
     }
 
@@ -105,16 +105,18 @@ public final class SessionKeeper {
                 null);
     }
 
+    /** Closes any session under a second client id, so that its locks wait for their holder even if that is this client. */
     CompletableFuture<CloseSessionResponse> closeInRegistry(String namespace, long sessionId) {
-        return router.call(namespace, calls -> closeIn(calls, namespace, sessionId));
+        return router.call(namespace, calls -> closeIn(calls, namespace, sessionId, "/other"));
     }
 
     private static CompletableFuture<CloseSessionResponse> closeIn(
-            RegistryRpcs calls, String namespace, long sessionId) {
+            RegistryRpcs calls, String namespace, long sessionId, String clientIdSuffix) {
         var request = CloseSessionRequest.newBuilder().setNamespace(namespace).setSessionId(sessionId);
         return calls.writeWithId(
                 LockServiceGrpc.getCloseSessionMethod(),
-                id -> request.setRequestId(id).build(),
+                id -> request.setRequestId(id.toBuilder().setClientId(id.getClientId() + clientIdSuffix))
+                        .build(),
                 CloseSessionResponse::getHeader);
     }
 

@@ -1,7 +1,7 @@
 package io.serviceregistry.client.internal.member;
 
 import io.serviceregistry.client.internal.call.AttemptFailure;
-import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
+import io.serviceregistry.client.internal.call.FailureDiagnosis;
 import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.call.NodeTransport;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
@@ -119,8 +119,7 @@ public final class ConnectionReplacer {
                         }
                         if (error == null && !status.getReady()) {
                             failed.complete(status.getHeader().getNodeId());
-                        } else if (!(error instanceof AttemptFailure failure
-                                && GrpcExceptionMapper.isTimeout(failure))) {
+                        } else if (!(error instanceof AttemptFailure failure && FailureDiagnosis.isTimeout(failure))) {
                             end();
                         }
                     });

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * starts after the first response from any node. A poll sends no request if renewals or bookmarks have confirmed the list since
  * the last poll or failure.
  *
+ * <p>A client learns members only if it was given the address of one. Otherwise its addresses are those of load balancers or replicas, and
+ * it stays with them.
+ *
  * <p>A response with a lower log index than an earlier one is ignored, because a removed or partitioned node keeps reporting an outdated
  * list. It is accepted only if no newer one arrives for several minutes, in case the cluster was rolled back.
  *
@@ -48,6 +51,7 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
 
     private static final ClientLog log = ClientLog.of(MemberDiscovery.class);
 
+    private final List<String> configured;
     private final KnownNodeAddresses known;
     private final NodeSelector selector;
     private final ClusterMemberLister source;
@@ -58,6 +62,7 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
     private volatile boolean started;
     private volatile boolean stopped;
     private boolean polling;
+    private boolean givenMember; // stays true after that member is removed
     private long plan; // id of the scheduled poll; polls with older ids are ignored
     private long plannedNanos;
     private long lastPollNanos;
@@ -72,6 +77,7 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
             ConnectionGate gate,
             SerialScheduler scheduler,
             RandomGenerator random) {
+        this.configured = List.copyOf(configured);
         this.known = new KnownNodeAddresses(configured);
         this.selector = selector;
         this.source = source;
@@ -190,9 +196,24 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
         }
         known.members(members);
         loggedUnreachable.retainAll(members.values());
-        // Identify the configured addresses first, so that the advertised addresses of the nodes they reach need not be
-        // tried.
-        identifyAll(known.unconfirmedConfigured(), () -> identifyAll(known.unverifiedMembers(), this::updateRing));
+        List<String> advertised = List.copyOf(members.values());
+        givenMember = givenMember || configured.stream().anyMatch(advertised::contains);
+        if (givenMember) {
+            verifyAddresses();
+            return;
+        }
+        CompletableFuture<?> unused = source.isAnyAdvertised(configured, advertised)
+                .whenComplete((found, failure) -> loop.execute(() -> {
+                    givenMember = failure == null && found;
+                    verifyAddresses();
+                }));
+    }
+
+    /** Identifies the configured addresses first, so that the advertised addresses of the nodes they reach need not be tried. */
+    private void verifyAddresses() {
+        identifyAll(
+                known.unconfirmedConfigured(),
+                () -> identifyAll(givenMember ? known.unverifiedMembers() : List.of(), this::updateRing));
     }
 
     /** Requests the node id from each address, and runs {@code next} once all have responded or failed. */

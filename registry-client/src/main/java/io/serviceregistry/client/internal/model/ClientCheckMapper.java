@@ -13,17 +13,13 @@ final class ClientCheckMapper {
     static io.serviceregistry.proto.v1.Check toWire(Check check) {
         var wire = io.serviceregistry.proto.v1.Check.newBuilder()
                 .setName(check.name())
+                .setStatus(EnumMappings.CHECK_STATUS.toWire(check.status()))
                 .setOutput(check.output())
                 .setRemoveAfterMillis(
                         check.removeAfter() == null ? 0 : check.removeAfter().toMillis())
                 .setSinceMillis(check.sinceMillis());
         if (check.probe() != null) {
             wire.setProbe(toWire(check.probe()));
-        }
-        // With a probe, an unset status means CRITICAL. A node too old for probes rejects an unset status. Otherwise it
-        // would ignore the probe and leave the instance DOWN forever.
-        if (check.probe() == null || check.status() != CheckStatus.CRITICAL) {
-            wire.setStatus(EnumMappings.CHECK_STATUS.toWire(check.status()));
         }
         return wire.build();
     }

@@ -40,15 +40,15 @@ public final class ClientConsumerMapper {
 
     private static ConsumerPage.Usage usage(ServiceConsumer row) {
         return new ConsumerPage.Usage(
-                        row.getCaller(),
-                        row.getAddress(),
-                        row.getProtocol(),
-                        row.getOpenWatches(),
-                        Duration.ofMillis(row.getIdleMillis()),
-                        row.getWholeNamespace(),
-                        row.getCluster(),
-                        row.getNodeIdsList())
-                .withReportedService(row.getReportedService());
+                row.getCaller(),
+                row.getAddress(),
+                row.getProtocol(),
+                row.getOpenWatches(),
+                Duration.ofMillis(row.getIdleMillis()),
+                row.getWholeNamespace(),
+                row.getCluster(),
+                row.getNodeIdsList(),
+                row.getReportedService());
     }
 
     private static ConsumerPage.NodeReport node(ConsumerNode node) {

@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Converts protobuf instances to the public client types, and instance specs in both directions. */
 public final class ClientInstanceMapper {
@@ -21,7 +22,7 @@ public final class ClientInstanceMapper {
     private ClientInstanceMapper() {}
 
     public static Instance instance(io.serviceregistry.proto.v1.Instance wire) {
-        Instance instance = new Instance(
+        return new Instance(
                 spec(wire.getSpec()),
                 wire.getLeaseId(),
                 EnumMappings.EFFECTIVE_STATUS.toPublic(wire.getStatus()),
@@ -35,17 +36,19 @@ public final class ClientInstanceMapper {
                 EnumMappings.CHANGE_REASON.toPublic(wire.getReason()),
                 wire.getLapses(),
                 wire.getRenewals(),
-                wire.hasLeaseRemainingMillis() ? Duration.ofMillis(wire.getLeaseRemainingMillis()) : null);
-        if (wire.hasDeclaredWeight()) {
-            instance = instance.withDeclaredWeight(wire.getDeclaredWeight());
-        }
+                wire.hasLeaseRemainingMillis() ? Duration.ofMillis(wire.getLeaseRemainingMillis()) : null,
+                wire.getDeclaredWeight(),
+                warmup(wire));
+    }
+
+    private static @Nullable Warmup warmup(io.serviceregistry.proto.v1.Instance wire) {
         var warmup = wire.getWarmup();
         return warmup.getDurationMillis() <= 0
-                ? instance
-                : instance.withWarmup(new Warmup(
+                ? null
+                : new Warmup(
                         warmup.getStartedAtMillis(),
                         Duration.ofMillis(warmup.getDurationMillis()),
-                        clockFrom(wire.getModifiedAtMillis())));
+                        clockFrom(wire.getModifiedAtMillis()));
     }
 
     /** Advances the warm-up of an instance to the time of the response that contained it. A change event needs no such correction. */
@@ -67,7 +70,7 @@ public final class ClientInstanceMapper {
         return new InstanceKey(wire.getNamespace(), wire.getService(), wire.getInstanceId());
     }
 
-    static InstanceSpec spec(io.serviceregistry.proto.v1.InstanceSpec wire) {
+    public static InstanceSpec spec(io.serviceregistry.proto.v1.InstanceSpec wire) {
         return new InstanceSpec(
                 key(wire.getKey()),
                 wire.getEndpointsList().stream()
@@ -79,14 +82,18 @@ public final class ClientInstanceMapper {
                 wire.getWeight() == 0 ? InstanceSpec.DEFAULT_WEIGHT : wire.getWeight(),
                 EnumMappings.REPORTED_STATUS.toPublic(wire.getStatus()),
                 wire.getChecksList().stream().map(ClientCheckMapper::check).toList(),
-                lease(wire.getLease()));
+                lease(wire.getLease()),
+                new LinkedHashSet<>(wire.getExclusiveTagsList()),
+                new LinkedHashSet<>(wire.getWithheldTagsList()));
     }
 
-    static io.serviceregistry.proto.v1.InstanceSpec toWire(InstanceSpec spec) {
+    public static io.serviceregistry.proto.v1.InstanceSpec toWire(InstanceSpec spec) {
         var wire = io.serviceregistry.proto.v1.InstanceSpec.newBuilder()
                 .setKey(ClientRequestMapper.key(spec.key()))
                 .putAllMetadata(spec.metadata())
                 .addAllTags(spec.tags())
+                .addAllExclusiveTags(spec.exclusiveTags())
+                .addAllWithheldTags(spec.withheldTags())
                 .setZone(spec.zone())
                 .setWeight(spec.weight())
                 .setStatus(EnumMappings.REPORTED_STATUS.toWire(spec.status()))
@@ -129,15 +136,22 @@ public final class ClientInstanceMapper {
         return new LeasePolicy(ttl, removeAfter);
     }
 
-    /** Converts an instance's status override. An older node sends no scope, which means that the override applies to the instance. */
+    /** Converts a status override. If a group or an unrecognized scope drains the instance, its scope is the instance. */
     private static StatusOverride overrideOn(io.serviceregistry.proto.v1.Instance wire) {
-        OverrideScope scope = scope(wire.getOverride())
+        var override = wire.getOverride();
+        OverrideScope scope = scope(override)
                 .orElseGet(() -> OverrideScope.instance(key(wire.getSpec().getKey())));
-        return override(wire.getOverride(), scope);
+        return new StatusOverride(
+                scope,
+                EnumMappings.EFFECTIVE_STATUS.toPublic(override.getStatus()),
+                override.getReason(),
+                override.getOwner(),
+                override.getExpiresAtMillis(),
+                override.getSetBy());
     }
 
     /** Returns the scope of a status override, or empty if it is unset or this library does not recognize it. */
-    static Optional<OverrideScope> scope(io.serviceregistry.proto.v1.Override wire) {
+    private static Optional<OverrideScope> scope(io.serviceregistry.proto.v1.Override wire) {
         return switch (wire.getScopeCase()) {
             case INSTANCE -> Optional.of(OverrideScope.instance(key(wire.getInstance())));
             case SERVICE ->
@@ -148,15 +162,5 @@ public final class ClientInstanceMapper {
                         wire.getZone().getNamespace(), wire.getZone().getZone()));
             case GROUP, SCOPE_NOT_SET -> Optional.empty();
         };
-    }
-
-    static StatusOverride override(io.serviceregistry.proto.v1.Override wire, OverrideScope scope) {
-        return new StatusOverride(
-                        scope,
-                        EnumMappings.EFFECTIVE_STATUS.toPublic(wire.getStatus()),
-                        wire.getReason(),
-                        wire.getOwner(),
-                        wire.getExpiresAtMillis())
-                .withSetBy(wire.getSetBy());
     }
 }

@@ -5,27 +5,20 @@ import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
-import io.serviceregistry.client.NamespacesQuery;
-import io.serviceregistry.client.OverrideRequest;
 import io.serviceregistry.client.OverrideScope;
-import io.serviceregistry.client.OverridesQuery;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegisterCondition;
 import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.ServicesQuery;
 import io.serviceregistry.proto.v1.Checks;
-import io.serviceregistry.proto.v1.ClearOverrideRequest;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.GetInstanceRequest;
-import io.serviceregistry.proto.v1.ListNamespacesRequest;
-import io.serviceregistry.proto.v1.ListOverridesRequest;
 import io.serviceregistry.proto.v1.ListServicesRequest;
 import io.serviceregistry.proto.v1.Metadata;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.ReportCheckRequest;
 import io.serviceregistry.proto.v1.ServiceKey;
-import io.serviceregistry.proto.v1.SetOverrideRequest;
 import io.serviceregistry.proto.v1.UpdateRequest;
 import io.serviceregistry.proto.v1.ZoneKey;
 
@@ -124,51 +117,6 @@ public final class ClientRequestMapper {
         return cluster.equals(ClusterChoice.DEFAULT) || read.consistency() != ReadOptions.Consistency.LINEARIZABLE
                 ? read
                 : ReadOptions.local();
-    }
-
-    public static ListNamespacesRequest listNamespaces(NamespacesQuery query) {
-        return ListNamespacesRequest.newBuilder()
-                .setPageSize(query.pageSize())
-                .setPageToken(query.pageToken())
-                .setRead(read(query.read()))
-                .build();
-    }
-
-    public static SetOverrideRequest.Builder setOverride(OverrideRequest override) {
-        SetOverrideRequest.Builder request = SetOverrideRequest.newBuilder()
-                .setStatus(EnumMappings.EFFECTIVE_STATUS.toWire(override.status()))
-                .setReason(override.reason())
-                .setOwner(override.owner());
-        if (override.expiresAfter() != null) {
-            request.setExpiresAfterMillis(override.expiresAfter().toMillis());
-        }
-        if (override.scope() instanceof OverrideScope.OfService scope) {
-            return request.setService(service(scope));
-        }
-        if (override.scope() instanceof OverrideScope.OfZone scope) {
-            return request.setZone(zone(scope));
-        }
-        return request.setKey(key(((OverrideScope.OfInstance) override.scope()).key()));
-    }
-
-    public static ClearOverrideRequest.Builder clearOverride(OverrideScope scope) {
-        ClearOverrideRequest.Builder request = ClearOverrideRequest.newBuilder();
-        if (scope instanceof OverrideScope.OfService on) {
-            return request.setService(service(on));
-        }
-        if (scope instanceof OverrideScope.OfZone on) {
-            return request.setZone(zone(on));
-        }
-        return request.setKey(key(((OverrideScope.OfInstance) scope).key()));
-    }
-
-    public static ListOverridesRequest listOverrides(OverridesQuery query) {
-        return ListOverridesRequest.newBuilder()
-                .setNamespace(query.namespace())
-                .setPageSize(query.pageSize())
-                .setPageToken(query.pageToken())
-                .setRead(read(query.read()))
-                .build();
     }
 
     static ServiceKey service(OverrideScope.OfService scope) {

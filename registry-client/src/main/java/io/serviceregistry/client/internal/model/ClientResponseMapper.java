@@ -5,45 +5,27 @@ import io.serviceregistry.client.ClusterResult;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.GrantedLease;
 import io.serviceregistry.client.InstanceAnswer;
-import io.serviceregistry.client.Member;
-import io.serviceregistry.client.Members;
-import io.serviceregistry.client.NamespacePage;
-import io.serviceregistry.client.NamespaceSummary;
-import io.serviceregistry.client.NodeStatus;
-import io.serviceregistry.client.OverrideAnswer;
-import io.serviceregistry.client.OverridePage;
 import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.Renewals;
 import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServicePage;
 import io.serviceregistry.client.ServiceSummary;
-import io.serviceregistry.client.StateAgreement;
-import io.serviceregistry.client.StatusOverride;
-import io.serviceregistry.client.TlsStatus;
 import io.serviceregistry.client.UpdateAnswer;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.EmptyReason;
 import io.serviceregistry.proto.v1.GetInstanceResponse;
-import io.serviceregistry.proto.v1.ListMembersResponse;
-import io.serviceregistry.proto.v1.ListNamespacesResponse;
-import io.serviceregistry.proto.v1.ListOverridesResponse;
 import io.serviceregistry.proto.v1.ListServicesResponse;
 import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.RenewResponse;
 import io.serviceregistry.proto.v1.Renewal;
 import io.serviceregistry.proto.v1.ResponseHeader;
-import io.serviceregistry.proto.v1.SetOverrideResponse;
-import io.serviceregistry.proto.v1.StateDivergence;
 import io.serviceregistry.proto.v1.StatusCount;
-import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.proto.v1.UpdateResponse;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 
 /** Converts protobuf responses to the public client types. */
 public final class ClientResponseMapper {
@@ -110,7 +92,8 @@ public final class ClientResponseMapper {
                 response.getTotal(),
                 response.getMatching(),
                 response.getSpilledOver(),
-                response.getNextPageToken());
+                response.getNextPageToken(),
+                response.getOtherNamespacesList());
     }
 
     public static InstanceAnswer instance(GetInstanceResponse response) {
@@ -119,113 +102,21 @@ public final class ClientResponseMapper {
                 ClientInstanceMapper.asOf(response.getHeader(), ClientInstanceMapper.instance(response.getInstance())));
     }
 
-    /** Converts a page of status overrides, and omits those with a scope that this library does not recognize. */
-    public static OverridePage overrides(ListOverridesResponse response) {
-        List<StatusOverride> overrides = response.getOverridesList().stream()
-                .flatMap(override ->
-                        ClientInstanceMapper.scope(override)
-                                .map(scope -> ClientInstanceMapper.override(override, scope))
-                                .stream())
-                .toList();
-        return new OverridePage(header(response.getHeader()), overrides, response.getNextPageToken());
-    }
-
-    public static ServicePage services(ListServicesResponse response) {
+    /** Converts a list of services. If it is {@code qualified}, each name includes its namespace. */
+    public static ServicePage services(ListServicesResponse response, boolean qualified) {
         List<ServiceSummary> services = response.getServicesList().stream()
-                .map(ClientResponseMapper::summary)
+                .map(summary -> summary(summary, qualified))
                 .toList();
         return new ServicePage(header(response.getHeader()), services, response.getNextPageToken());
     }
 
-    public static NamespacePage namespaces(ListNamespacesResponse response) {
-        List<NamespaceSummary> namespaces = response.getNamespacesList().stream()
-                .map(each -> new NamespaceSummary(
-                        each.getNamespace(),
-                        each.getServices(),
-                        each.getImpairedServices(),
-                        each.getHeldServices(),
-                        each.getTotal(),
-                        each.getHealthy()))
-                .toList();
-        return new NamespacePage(header(response.getHeader()), namespaces, response.getNextPageToken());
-    }
-
-    public static OverrideAnswer override(SetOverrideResponse response) {
-        return new OverrideAnswer(
-                header(response.getHeader()),
-                response.hasRegistered() ? OptionalLong.of(response.getRegistered()) : OptionalLong.empty());
-    }
-
-    public static NodeStatus status(StatusResponse response) {
-        return new NodeStatus(
-                header(response.getHeader()),
-                response.getVersion(),
-                response.getReady(),
-                response.getNotReadyReason(),
-                response.getTerm(),
-                response.getCommitIndex(),
-                response.getStateDigest(),
-                response.getInstances(),
-                response.getLeases(),
-                response.getServices(),
-                response.getHeldServicesList(),
-                Duration.ofMillis(response.getUptimeMillis()),
-                response.getSnapshotIndex(),
-                Duration.ofMillis(response.getDiskSlowMillis()),
-                new StateAgreement(
-                        response.getComparedIndex(),
-                        response.getAgreedIndex(),
-                        response.getNotComparedList(),
-                        response.hasDivergence() ? divergence(response.getDivergence()) : null),
-                level(response.getFeatureLevel()),
-                level(response.getSupportedFeatureLevel()),
-                response.hasTls() ? tls(response.getTls()) : TlsStatus.OFF,
-                ClientAccessMapper.mode(response.getAccessMode()));
-    }
-
-    private static TlsStatus tls(io.serviceregistry.proto.v1.TlsStatus tls) {
-        long expiresAtMillis = tls.getCertificateExpiresAtMillis();
-        return new TlsStatus(
-                EnumMappings.TLS_MODE.toPublic(tls.getMode()),
-                expiresAtMillis == 0 ? null : Instant.ofEpochMilli(expiresAtMillis),
-                tls.getPlaintextBeyondLoopback());
-    }
-
-    /** Returns the feature level. An older node that reports none is at level 1. */
-    private static int level(int reported) {
-        return Math.max(1, reported);
-    }
-
-    private static StateAgreement.Divergence divergence(StateDivergence divergence) {
-        return new StateAgreement.Divergence(
-                divergence.getLogIndex(), divergence.getDigest(), divergence.getMajorityDigest());
-    }
-
-    public static Members members(ListMembersResponse response) {
-        List<Member> members = response.getMembersList().stream()
-                .map(ClientResponseMapper::member)
-                .toList();
-        return new Members(header(response.getHeader()), members);
-    }
-
-    public static Member member(io.serviceregistry.proto.v1.Member member) {
-        return new Member(
-                member.getNodeId(),
-                member.getGrpcAddress(),
-                member.getPeerAddress(),
-                member.getRaftAddress(),
-                member.getHttpAddress(),
-                member.getVoter(),
-                member.hasStatus() ? status(member.getStatus()) : null);
-    }
-
-    private static ServiceSummary summary(io.serviceregistry.proto.v1.ServiceSummary summary) {
+    private static ServiceSummary summary(io.serviceregistry.proto.v1.ServiceSummary summary, boolean qualified) {
         Map<EffectiveStatus, Integer> counts = new EnumMap<>(EffectiveStatus.class);
         for (StatusCount count : summary.getCountsList()) {
             counts.merge(EnumMappings.EFFECTIVE_STATUS.toPublic(count.getStatus()), count.getCount(), Integer::sum);
         }
         return new ServiceSummary(
-                summary.getService(),
+                qualified ? summary.getNamespace() + '/' + summary.getService() : summary.getService(),
                 counts,
                 summary.getTotal(),
                 summary.getHealthy(),

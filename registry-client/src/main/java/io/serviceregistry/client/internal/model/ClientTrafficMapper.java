@@ -2,7 +2,6 @@ package io.serviceregistry.client.internal.model;
 
 import io.serviceregistry.client.Drain;
 import io.serviceregistry.client.DrainEffect;
-import io.serviceregistry.client.DrainPage;
 import io.serviceregistry.client.InstanceSelection;
 import io.serviceregistry.client.ServiceImpact;
 import io.serviceregistry.client.ShiftEffect;
@@ -15,7 +14,6 @@ import io.serviceregistry.proto.v1.AffectedService;
 import io.serviceregistry.proto.v1.DrainRequest;
 import io.serviceregistry.proto.v1.DrainResponse;
 import io.serviceregistry.proto.v1.InstanceGroup;
-import io.serviceregistry.proto.v1.ListOverridesResponse;
 import io.serviceregistry.proto.v1.ListWeightOverridesResponse;
 import io.serviceregistry.proto.v1.ShiftTrafficRequest;
 import io.serviceregistry.proto.v1.ShiftTrafficResponse;
@@ -23,7 +21,6 @@ import io.serviceregistry.proto.v1.UncoveredNamespace;
 import io.serviceregistry.proto.v1.UndrainRequest;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 
@@ -31,9 +28,10 @@ import java.util.stream.Collectors;
 public final class ClientTrafficMapper {
     private ClientTrafficMapper() {}
 
-    public static DrainRequest.Builder drain(Drain drain) {
+    /** Builds a Drain request for a namespace, which is empty if the selection covers all. */
+    public static DrainRequest.Builder drain(Drain drain, String namespace) {
         DrainRequest.Builder request = DrainRequest.newBuilder()
-                .setGroup(group(drain.selection()))
+                .setGroup(group(drain.selection(), namespace))
                 .setStatus(EnumMappings.EFFECTIVE_STATUS.toWire(drain.status()))
                 .setReason(drain.reason())
                 .setOwner(drain.owner())
@@ -49,8 +47,8 @@ public final class ClientTrafficMapper {
                 : request.setExpiresAfterMillis(drain.expiresAfter().toMillis());
     }
 
-    public static UndrainRequest.Builder undrain(InstanceSelection selection) {
-        return UndrainRequest.newBuilder().setGroup(group(selection));
+    public static UndrainRequest.Builder undrain(InstanceSelection selection, String namespace) {
+        return UndrainRequest.newBuilder().setGroup(group(selection, namespace));
     }
 
     public static ShiftTrafficRequest.Builder shift(TrafficShift shift) {
@@ -109,14 +107,6 @@ public final class ClientTrafficMapper {
                 0);
     }
 
-    /** Omits the overrides with a scope that this library does not recognize. */
-    public static DrainPage drains(ListOverridesResponse response) {
-        List<DrainPage.Entry> entries = response.getOverridesList().stream()
-                .flatMap(wire -> findSelection(wire).map(selection -> entry(selection, wire)).stream())
-                .toList();
-        return new DrainPage(ClientResponseMapper.header(response.getHeader()), entries, response.getNextPageToken());
-    }
-
     public static TrafficShiftPage shifts(ListWeightOverridesResponse response) {
         List<TrafficShiftPage.Entry> entries = response.getOverridesList().stream()
                 .map(wire -> new TrafficShiftPage.Entry(
@@ -127,41 +117,9 @@ public final class ClientTrafficMapper {
                 ClientResponseMapper.header(response.getHeader()), entries, response.getNextPageToken());
     }
 
-    /** Returns the namespace of a selection, or an empty string if it covers all. */
-    public static String namespace(InstanceSelection selection) {
-        return selection.namespace().equals(InstanceSelection.ALL_NAMESPACES) ? "" : selection.namespace();
-    }
-
-    private static DrainPage.Entry entry(InstanceSelection selection, io.serviceregistry.proto.v1.Override wire) {
-        return new DrainPage.Entry(
-                        selection,
-                        EnumMappings.EFFECTIVE_STATUS.toPublic(wire.getStatus()),
-                        wire.getReason(),
-                        wire.getOwner(),
-                        wire.getExpiresAtMillis(),
-                        wire.getExceptServicesList().stream()
-                                .map(key -> key.getNamespace() + '/' + key.getService())
-                                .toList())
-                .withSetBy(wire.getSetBy());
-    }
-
-    private static Optional<InstanceSelection> findSelection(io.serviceregistry.proto.v1.Override wire) {
-        if (!wire.hasGroup()) {
-            return ClientInstanceMapper.scope(wire).map(InstanceSelection::of);
-        }
-        InstanceGroup group = wire.getGroup();
-        return Optional.of(new InstanceSelection(
-                group.getAllNamespaces() ? InstanceSelection.ALL_NAMESPACES : group.getNamespace(),
-                group.getService(),
-                group.getInstanceId(),
-                group.getZone(),
-                group.getHost(),
-                group.getSelector()));
-    }
-
-    private static InstanceGroup group(InstanceSelection selection) {
+    private static InstanceGroup group(InstanceSelection selection, String namespace) {
         return InstanceGroup.newBuilder()
-                .setNamespace(namespace(selection))
+                .setNamespace(namespace)
                 .setAllNamespaces(selection.namespace().equals(InstanceSelection.ALL_NAMESPACES))
                 .setService(selection.service())
                 .setInstanceId(selection.instanceId())

@@ -6,11 +6,13 @@ import io.serviceregistry.client.EmptyReason;
 import io.serviceregistry.client.InstanceEvent;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.WatchQuery;
+import io.serviceregistry.proto.v1.InstanceFilter;
 import io.serviceregistry.proto.v1.ResumePoint;
 import io.serviceregistry.proto.v1.WatchEvent;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchSynced;
 import io.serviceregistry.proto.v1.WatchedService;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -36,7 +38,8 @@ public final class ClientWatchMapper {
         return WatchRequest.newBuilder()
                 .setNamespace(query.namespace())
                 .addAllServices(query.services())
-                .setFilter(EnumMappings.INSTANCE_FILTER.toWire(query.filter()))
+                // The API has no filter PASSING. WatchResponseAssembler applies it to the healthy instances.
+                .setFilter(EnumMappings.INSTANCE_FILTER.toWire(query.filter(), InstanceFilter.INSTANCE_FILTER_HEALTHY))
                 .setSelector(query.selector())
                 .setCluster(cluster.name())
                 .setMinHealthy(cluster.minHealthy())
@@ -64,5 +67,12 @@ public final class ClientWatchMapper {
                 .collect(Collectors.toMap(
                         WatchedService::getService,
                         service -> EnumMappings.EMPTY_REASON.toPublic(service.getEmptyReason())));
+    }
+
+    /** Returns, by the name of each missing service, the namespaces that have a service of that name. */
+    public static Map<String, List<String>> otherNamespaces(WatchSynced synced) {
+        return synced.getServicesList().stream()
+                .filter(service -> service.getOtherNamespacesCount() > 0)
+                .collect(Collectors.toMap(WatchedService::getService, WatchedService::getOtherNamespacesList));
     }
 }

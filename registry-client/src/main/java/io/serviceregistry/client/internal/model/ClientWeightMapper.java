@@ -2,14 +2,11 @@ package io.serviceregistry.client.internal.model;
 
 import io.serviceregistry.client.OverridesQuery;
 import io.serviceregistry.client.WeightOverride;
-import io.serviceregistry.client.WeightOverridePage;
 import io.serviceregistry.client.WeightOverrideRequest;
 import io.serviceregistry.client.WeightScope;
 import io.serviceregistry.proto.v1.ClearWeightOverrideRequest;
 import io.serviceregistry.proto.v1.ListWeightOverridesRequest;
-import io.serviceregistry.proto.v1.ListWeightOverridesResponse;
 import io.serviceregistry.proto.v1.SetWeightOverrideRequest;
-import java.util.List;
 
 /** Converts the requests and responses of weight overrides. The sender sets the request id. */
 public final class ClientWeightMapper {
@@ -48,22 +45,13 @@ public final class ClientWeightMapper {
                 .build();
     }
 
-    public static WeightOverridePage page(ListWeightOverridesResponse response) {
-        List<WeightOverride> overrides = response.getOverridesList().stream()
-                .map(ClientWeightMapper::override)
-                .toList();
-        return new WeightOverridePage(
-                ClientResponseMapper.header(response.getHeader()), overrides, response.getNextPageToken());
-    }
-
     static WeightOverride override(io.serviceregistry.proto.v1.WeightOverride wire) {
         return new WeightOverride(
-                        new WeightScope(
-                                wire.getNamespace(), wire.getService(), wire.getInstanceId(), wire.getSelector()),
-                        wire.getWeight(),
-                        wire.getReason(),
-                        wire.getOwner(),
-                        wire.getExpiresAtMillis())
-                .withSetBy(wire.getSetBy());
+                new WeightScope(wire.getNamespace(), wire.getService(), wire.getInstanceId(), wire.getSelector()),
+                wire.getWeight(),
+                wire.getReason(),
+                wire.getOwner(),
+                wire.getExpiresAtMillis(),
+                wire.getSetBy());
     }
 }

@@ -1,6 +1,5 @@
 package io.serviceregistry.client.internal.model;
 
-import io.serviceregistry.client.AccessMode;
 import io.serviceregistry.client.ChangeReason;
 import io.serviceregistry.client.CheckStatus;
 import io.serviceregistry.client.EffectiveStatus;
@@ -12,8 +11,6 @@ import io.serviceregistry.client.Probe;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.ReportedStatus;
-import io.serviceregistry.client.TlsMode;
-import io.serviceregistry.client.Verb;
 import io.serviceregistry.proto.v1.ProbeKind;
 
 /** The mappings between protobuf enums and the client's public enums. */
@@ -40,15 +37,6 @@ final class EnumMappings {
 
     static final EnumMapping<io.serviceregistry.proto.v1.WatchEventKind, InstanceEvent.Kind> EVENT_KIND =
             new EnumMapping<>(io.serviceregistry.proto.v1.WatchEventKind.class, InstanceEvent.Kind.UNRECOGNIZED);
-
-    static final EnumMapping<io.serviceregistry.proto.v1.TlsMode, TlsMode> TLS_MODE =
-            new EnumMapping<>(io.serviceregistry.proto.v1.TlsMode.class, TlsMode.UNRECOGNIZED);
-
-    static final EnumMapping<io.serviceregistry.proto.v1.Verb, Verb> VERB =
-            new EnumMapping<>(io.serviceregistry.proto.v1.Verb.class, Verb.UNRECOGNIZED);
-
-    static final EnumMapping<io.serviceregistry.proto.v1.AccessMode, AccessMode> ACCESS_MODE =
-            new EnumMapping<>(io.serviceregistry.proto.v1.AccessMode.class, AccessMode.UNRECOGNIZED);
 
     static final EnumMapping<ProbeKind, Probe.Kind> PROBE_KIND =
             new EnumMapping<>(ProbeKind.class, Probe.Kind.UNRECOGNIZED);

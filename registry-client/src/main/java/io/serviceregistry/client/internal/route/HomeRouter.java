@@ -51,6 +51,17 @@ public final class HomeRouter {
         Key {
             name = name.isEmpty() ? InstanceKey.DEFAULT_NAMESPACE : name;
         }
+
+        // Written out for a faster first call, as in ClusterChoice.
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Key that && name.equals(that.name) && failover == that.failover;
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * name.hashCode() + Boolean.hashCode(failover);
+        }
     }
 
     /** The home of one namespace. */

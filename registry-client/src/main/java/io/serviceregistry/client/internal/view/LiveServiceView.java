@@ -34,6 +34,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Until the registry responds, the view serves the cache file, or else the fallback addresses. It then mirrors the registry, with one
  * exception: if the registry's history has changed because its data was lost or restored, the missing instances are retained as
- * {@link OrphanedInstances orphans} for as long as they may still register again.
+ * {@link OrphanedInstances orphans} for as long as they may still register again. The instances in the cache file of another cluster are not.
  *
  * <p>Updated on the scheduler's thread. {@link #current} may be called from any thread.
  */
@@ -70,12 +71,13 @@ public final class LiveServiceView implements WatchObserver {
 
     private record ListenerEntry(ViewListener listener, ListenerNotifier notifier) {}
 
-    /** The dependencies of a view. {@code scheduler} must be the scheduler of {@code watches}. */
+    /** The dependencies of a view. {@code scheduler} must be the scheduler of {@code watches}; {@code addresses} are the configured ones. */
     public record Environment(
             SerialScheduler scheduler,
             HomeRoute<WatchDependencies> watches,
             ListenerNotifier notifier,
-            InstantSource wallClock) {}
+            InstantSource wallClock,
+            List<String> addresses) {}
 
     /** Creates a view and loads its cache file, if any. No node is contacted before {@link #start}. */
     public LiveServiceView(ViewQuery query, ClusterChoice choice, Environment env) {
@@ -83,7 +85,7 @@ public final class LiveServiceView implements WatchObserver {
         this.choice = choice;
         this.env = env;
         Path directory = query.cacheDirectory();
-        ViewCacheFile file = directory == null ? null : new ViewCacheFile(directory, query, choice);
+        ViewCacheFile file = directory == null ? null : new ViewCacheFile(directory, query, choice, env.addresses());
         this.saver = file == null
                 ? null
                 : new ViewCacheWriter(file, env.scheduler(), env.notifier().completions());
@@ -113,17 +115,32 @@ public final class LiveServiceView implements WatchObserver {
                     .withEndpoint("", uri)
                     .withLease(LeasePolicy.withoutTtl());
             instances.add(new Instance(
-                    spec, 0, EffectiveStatus.UP, false, true, null, 0, 0, 0, 0, ChangeReason.UNTOLD, 0, 0, null));
+                    spec,
+                    0,
+                    EffectiveStatus.UP,
+                    false,
+                    true,
+                    null,
+                    0,
+                    0,
+                    0,
+                    0,
+                    ChangeReason.UNTOLD,
+                    0,
+                    0,
+                    null,
+                    0,
+                    null));
         }
         return instances;
     }
 
-    /** Returns a query for all instances, including unhealthy ones, so that the view can report why none is healthy. */
+    /** Returns the query of the watch. By default it includes unhealthy instances, so that the view can report why none is healthy. */
     private static WatchQuery watchQuery(ViewQuery query) {
         return new WatchQuery(
                 query.namespace(),
                 List.of(query.service()),
-                InstanceFilter.ALL,
+                query.passingOnly() ? InstanceFilter.PASSING : InstanceFilter.ALL,
                 query.selector(),
                 ReadOptions.linearizable());
     }
@@ -176,7 +193,7 @@ public final class LiveServiceView implements WatchObserver {
     /** Closes the view, which keeps serving its last snapshot. The future completes once the cache file, if any, is written. */
     public CompletableFuture<Void> close() {
         return watch.close()
-                .thenCompose(unused -> saver == null ? CompletableFuture.<Void>completedFuture(null) : saver.flush());
+                .thenCompose(unused -> saver == null ? CompletableFuture.<Void>completedFuture(null) : saver.close());
     }
 
     @Override
@@ -191,12 +208,14 @@ public final class LiveServiceView implements WatchObserver {
         boolean failedOver = choice.isFailover()
                 && !step.clusterName().equals(clusterName)
                 && step.current().instances().values().stream().anyMatch(Instance::healthy);
-        if (explained || failedOver || step.authoritative()) {
+        boolean foreignCache =
+                current.source() == Source.CACHE && !step.cluster().clusterId().equals(cluster.clusterId());
+        if (explained || failedOver || foreignCache || step.authoritative() || query.passingOnly()) {
             orphans.clear();
         } else if (current.source() != Source.FALLBACK) {
             current.all().stream()
                     .filter(instance -> !named.contains(instance.key()))
-                    .forEach(instance -> orphans.add(instance, now));
+                    .forEach(instance -> orphans.add(instance, query.selector(), now));
         }
         named.forEach(orphans::resolve);
         if (!orphans.isEmpty()) {
@@ -207,7 +226,8 @@ public final class LiveServiceView implements WatchObserver {
         }
         cluster = step.cluster();
         clusterName = step.clusterName();
-        emptyReason = given == null ? EmptyReason.UNRECOGNIZED : given;
+        emptyReason = Objects.requireNonNullElse(
+                given, query.passingOnly() ? EmptyReason.FILTERED_OUT : EmptyReason.UNRECOGNIZED);
         reported = step.current().all();
         revision = step.current().revision();
         publish(null);
@@ -218,8 +238,10 @@ public final class LiveServiceView implements WatchObserver {
     public void changed(WatchUpdate.Changed step) {
         boolean plain = orphans.isEmpty() && current.source() == Source.REGISTRY;
         step.changes().events().forEach(event -> orphans.resolve(event.key()));
-        // The registry does not report instances that a selector excludes, so the service may still exist.
-        emptyReason = query.selector().isEmpty() ? EmptyReason.NO_SUCH_SERVICE : EmptyReason.FILTERED_OUT;
+        // The registry does not report instances that the query excludes, so the service may still exist.
+        emptyReason = query.selector().isEmpty() && !query.passingOnly()
+                ? EmptyReason.NO_SUCH_SERVICE
+                : EmptyReason.FILTERED_OUT;
         reported = step.current().all();
         revision = step.current().revision();
         publish(plain ? step.changes().events() : null);

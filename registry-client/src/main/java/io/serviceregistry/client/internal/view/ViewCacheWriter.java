@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a view to its cache file: the first change immediately, and then the latest state at most once per second. A slow or full disk
- * affects only the file, not the application.
+ * affects only the file, not the application. A failed write is repeated, or the next process would start with outdated instances.
  *
  * <p>Confined to the scheduler's thread. Files are written on a separate executor.
  */
@@ -23,7 +23,9 @@ final class ViewCacheWriter {
     private final ViewCacheFile file;
     private final SerialScheduler scheduler;
     private final Executor writer;
-    private @Nullable CachedServiceViewFile pending;
+    private @Nullable CachedServiceViewFile latest;
+    private volatile boolean unsaved; // also set by a failed write
+    private volatile boolean closed;
     // chained, so that writes never overlap
     private CompletableFuture<Void> writes = CompletableFuture.completedFuture(null);
     private boolean busy; // true during the interval after the start of a write
@@ -37,7 +39,8 @@ final class ViewCacheWriter {
 
     /** Schedules a write of the view. A newer view replaces it if the write has not started yet. */
     void save(CachedServiceViewFile view) {
-        pending = view;
+        latest = view;
+        unsaved = true;
         if (!busy) {
             busy = true;
             scheduler.schedule(MIN_INTERVAL_NANOS, this::afterPause);
@@ -45,24 +48,28 @@ final class ViewCacheWriter {
         }
     }
 
-    /** Writes the pending view, if any. The future completes when all writes have finished. */
-    CompletableFuture<Void> flush() {
+    /** Writes the latest view if it is not saved yet, and stops the retries. The future completes when all writes have finished. */
+    CompletableFuture<Void> close() {
+        closed = true;
         write();
         return writes;
     }
 
     private void afterPause() {
         busy = false;
-        CachedServiceViewFile next = pending;
-        if (next != null) {
-            save(next);
+        saveIfNeeded();
+    }
+
+    private void saveIfNeeded() {
+        if (unsaved && !closed && latest != null) {
+            save(latest);
         }
     }
 
     private void write() {
-        CachedServiceViewFile view = pending;
-        if (view != null) {
-            pending = null;
+        CachedServiceViewFile view = latest;
+        if (unsaved && view != null) {
+            unsaved = false;
             // Ignore a failure of the previous write, so that a rejected task loses only that one write.
             writes = writes.exceptionally(lost -> null).thenRunAsync(() -> write(view), writer);
         }
@@ -77,6 +84,8 @@ final class ViewCacheWriter {
                 log.warn("Failed to write a view cache file: {}", e.toString()); // logged once, not every second
             }
             failing = true;
+            unsaved = true;
+            scheduler.execute(this::saveIfNeeded);
         }
     }
 }

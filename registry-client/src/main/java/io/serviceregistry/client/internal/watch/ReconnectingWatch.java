@@ -5,6 +5,7 @@ import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.ClusterResult;
 import io.serviceregistry.client.ErrorDetails;
 import io.serviceregistry.client.ErrorReason;
+import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegistryException;
@@ -14,6 +15,8 @@ import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.CallRetrySafety;
+import io.serviceregistry.client.internal.call.ErrorClassifier;
+import io.serviceregistry.client.internal.call.FailureDiagnosis;
 import io.serviceregistry.client.internal.call.FederationErrors;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.call.HomeRoute;
@@ -23,12 +26,14 @@ import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.model.ClientWatchMapper;
 import io.serviceregistry.internal.ExponentialDelay;
+import io.serviceregistry.internal.ServiceName;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -92,11 +97,11 @@ public final class ReconnectingWatch {
     private String node = "";
     private boolean established;
     private boolean resumed;
-    private @Nullable String olderNode; // a node of this round that lacks failover
     private long credentialsAtSnapshot;
     private long lastResponseNanos;
     private long movedAtNanos;
 
+    private volatile Map<String, List<String>> otherNamespaces = Map.of();
     private volatile ClusterResult<WatchedInstances> current = new ClusterResult<>(WatchedInstances.NONE, "", false);
 
     /** Creates a watch that does not fall back to stale reads. */
@@ -120,7 +125,8 @@ public final class ReconnectingWatch {
         this.env = route.current();
         this.loop = new RecoveringScheduler(env.scheduler(), this::recover);
         this.state = new WatchStateHolder(observer, env.wallClock());
-        this.watched = new WatchResponseAssembler(header -> this.env.nodes().isFromMirror(header));
+        this.watched = new WatchResponseAssembler(
+                header -> this.env.nodes().isFromMirror(header), query.filter() == InstanceFilter.PASSING);
         this.movedAtNanos = loop.nowNanos() - STALE_NANOS;
     }
 
@@ -136,6 +142,10 @@ public final class ReconnectingWatch {
     public ClusterResult<WatchedInstances> currentInCluster() {
         ClusterResult<WatchedInstances> known = current;
         return new ClusterResult<>(known.value(), known.cluster(), isStale()); // bookmarks change the staleness
+    }
+
+    public List<String> otherNamespaces(String service) {
+        return otherNamespaces.getOrDefault(service, List.of());
     }
 
     /** Returns an upper bound for the age of the watched instances, or empty if it is unknown. */
@@ -215,7 +225,6 @@ public final class ReconnectingWatch {
         watched.clearResumePoint();
         tried.clear();
         freshnessErrors = 0;
-        olderNode = null;
         reconnect(cause, 0);
     }
 
@@ -223,24 +232,15 @@ public final class ReconnectingWatch {
         if (state().isFinal()) {
             return;
         }
-        String withoutFailover = null;
         if (tried.size() >= env.nodes().ring().size()) {
             tried.clear(); // all nodes were tried: start a new round
-            // A cluster with an older node has no remotes. The upgrade of that node ends the stream, and failover is
-            // requested again.
-            withoutFailover = olderNode;
-            olderNode = null;
         }
-        node = withoutFailover != null ? withoutFailover : env.nodes().pickForReading(tried, loop.nowNanos());
+        node = env.nodes().pickForReading(tried, loop.nowNanos());
         int number = attempt.get();
-        var waiter = new WaitingWatch(
-                loop,
-                env.backoff(),
-                () -> number == attempt.get(),
-                this::onUnreachable,
-                connected -> open(connected, false));
-        if (withoutFailover != null || !env.gate().await(node, waiter)) {
-            open(node, withoutFailover != null);
+        var waiter =
+                new WaitingWatch(loop, env.backoff(), () -> number == attempt.get(), this::onUnreachable, this::open);
+        if (!env.gate().await(node, waiter)) {
+            open(node);
         }
     }
 
@@ -250,7 +250,7 @@ public final class ReconnectingWatch {
         reportFailure(toException(address, failure));
     }
 
-    private void open(String address, boolean withoutFailover) {
+    private void open(String address) {
         long now = loop.nowNanos();
         node = address;
         tried.add(node);
@@ -270,9 +270,6 @@ public final class ReconnectingWatch {
             ReadOptions read = read();
             freshWhenSynced = read.consistency() == ReadOptions.Consistency.LINEARIZABLE;
             request = ClientWatchMapper.fromSnapshot(query, cluster, read);
-        }
-        if (withoutFailover) {
-            request = request.toBuilder().clearMinHealthy().build();
         }
         int number = attempt.incrementAndGet();
         stream = env.streams().open(node, request, new WatchStreams.Reader() {
@@ -384,11 +381,15 @@ public final class ReconnectingWatch {
             updateSpread(response.getBookmark().getReconnectSpreadMillis());
         }
         if (step instanceof WatchUpdate.Synced synced) {
+            otherNamespaces = synced.otherNamespaces();
             observer.synced(synced);
         } else if (step instanceof WatchUpdate.Changed changed) {
+            otherNamespaces = Map.of();
             observer.changed(changed);
         }
-        if (step != null || response.hasBookmark()) {
+        boolean changesEnded =
+                response.hasChanges() && !response.getChanges().getContinues(); // possibly all filtered out
+        if (step != null || changesEnded || response.hasBookmark()) {
             markFollowing();
         }
         if (response.hasBookmark()) {
@@ -396,9 +397,9 @@ public final class ReconnectingWatch {
         }
     }
 
-    /** Returns true for a watch of a whole namespace, whose content depends on permissions and cannot be resumed after they change. */
+    /** Returns true for a watch of a whole namespace or of all, whose content depends on permissions and cannot be resumed after they change. */
     private boolean dependsOnPermissions() {
-        return query.services().isEmpty();
+        return query.services().isEmpty() || query.namespace().equals(ServiceName.ALL_NAMESPACES);
     }
 
     private void markFollowing() {
@@ -407,7 +408,6 @@ public final class ReconnectingWatch {
             failures = 0;
             startTimeouts = 0;
             freshnessErrors = 0;
-            olderNode = null;
             tried.clear();
             tried.add(node);
             env.nodes().markHealthy(node);
@@ -465,21 +465,18 @@ public final class ReconnectingWatch {
         if (error.reason() == ErrorReason.REVISION_IN_FUTURE || (permissionsChanged && dependsOnPermissions())) {
             watched.clearResumePoint();
         }
-        if (cluster.isFailover() && FederationErrors.isOlderNode(error)) {
-            olderNode = node;
-        }
         boolean offersStale = error.details().metadata().containsKey(STALE_READS) && observer.acceptsUnknownAge();
         freshnessErrors += FRESHNESS_ERRORS.contains(error.reason()) || offersStale ? 1 : 0;
-        if (GrpcExceptionMapper.isNotARegistryNode(failure)) {
+        if (FailureDiagnosis.isNotARegistryNode(failure)) {
             env.nodes().markWrongAddress(node);
         } else if (cluster.isNamed()
                 ? FederationErrors.isNodeUnhealthy(error)
-                : GrpcExceptionMapper.isNodeUnhealthy(error)) {
+                : ErrorClassifier.isNodeUnhealthy(error)) {
             env.nodes().markFailed(node, loop.nowNanos());
         }
-        boolean elsewhere = GrpcExceptionMapper.isNodeSpecific(error)
+        boolean elsewhere = ErrorClassifier.isNodeSpecific(error)
                 && tried.size() < env.nodes().ring().size();
-        reconnect(error, elsewhere ? 0 : GrpcExceptionMapper.retryDelay(failure).toNanos());
+        reconnect(error, elsewhere ? 0 : FailureDiagnosis.retryDelay(failure).toNanos());
     }
 
     private RegistryException toException(String address, AttemptFailure failure) {

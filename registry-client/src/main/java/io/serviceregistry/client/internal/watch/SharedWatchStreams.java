@@ -94,7 +94,7 @@ public final class SharedWatchStreams implements WatchStreams {
                 }
                 case BOOKMARK -> {
                     WatchBookmark bookmark = response.getBookmark();
-                    long from = bookmark.getFromRevision(); // 0 from a node of an earlier release
+                    long from = bookmark.getFromRevision(); // 0 in a watch of a mirror
                     mergeStreams(from == 0 ? bookmark.getRevision() : from, bookmark.getRevision());
                     revision = Math.max(revision, bookmark.getRevision());
                 }

@@ -3,6 +3,7 @@ package io.serviceregistry.client.internal.watch;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceChanges;
 import io.serviceregistry.client.InstanceEvent;
+import io.serviceregistry.client.InstanceEvent.Kind;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
@@ -38,10 +39,13 @@ final class WatchResponseAssembler {
     private final Map<InstanceKey, Instance> partialSnapshot = new HashMap<>();
     private final List<InstanceEvent> partialEvents = new ArrayList<>();
     private final Predicate<ResponseHeader> isMirror;
+    private final boolean passingOnly;
     private long resumeTag;
     private boolean mirror; // the instances come from the mirror of a remote cluster
 
-    WatchResponseAssembler(Predicate<ResponseHeader> isMirror) {
+    /** Creates an assembler. With {@code passingOnly}, it omits the instances that are not passing, and adapts the events. */
+    WatchResponseAssembler(Predicate<ResponseHeader> isMirror, boolean passingOnly) {
+        this.passingOnly = passingOnly;
         this.isMirror = isMirror;
     }
 
@@ -93,7 +97,9 @@ final class WatchResponseAssembler {
             case SNAPSHOT -> {
                 response.getSnapshot().getInstancesList().forEach(wire -> {
                     Instance instance = ClientInstanceMapper.instance(wire);
-                    partialSnapshot.put(instance.key(), instance);
+                    if (!passingOnly || instance.passing()) {
+                        partialSnapshot.put(instance.key(), instance);
+                    }
                 });
                 yield null;
             }
@@ -129,7 +135,13 @@ final class WatchResponseAssembler {
         resumeTag = synced.getHeader().getResumeTag();
         discardPartial();
         return new WatchUpdate.Synced(
-                previous, current, cluster, clusterName, ClientWatchMapper.emptyReasons(synced), authoritative);
+                previous,
+                current,
+                cluster,
+                clusterName,
+                ClientWatchMapper.emptyReasons(synced),
+                ClientWatchMapper.otherNamespaces(synced),
+                authoritative);
     }
 
     private @Nullable WatchUpdate changed(WatchChanges changes) {
@@ -137,10 +149,14 @@ final class WatchResponseAssembler {
         if (changes.getContinues()) {
             return null;
         }
-        List<InstanceEvent> events = List.copyOf(partialEvents);
-        partialEvents.clear();
+        List<InstanceEvent> events = new ArrayList<>(partialEvents.size());
         SortedMap<InstanceKey, Instance> next = new FrozenSortedMap<>(instances);
-        for (InstanceEvent event : events) {
+        for (InstanceEvent received : partialEvents) {
+            InstanceEvent event = passingOnly ? amongPassing(received, next.containsKey(received.key())) : received;
+            if (event == null) {
+                continue;
+            }
+            events.add(event);
             Instance instance = event.instance();
             if (instance == null) {
                 next.remove(event.key());
@@ -148,10 +164,24 @@ final class WatchResponseAssembler {
                 next.put(event.key(), instance);
             }
         }
+        partialEvents.clear();
         instances = next;
         current = new WatchedInstances(changes.getToRevision(), next);
+        if (passingOnly && events.isEmpty()) {
+            return null;
+        }
         return new WatchUpdate.Changed(
                 new InstanceChanges(changes.getFromRevision(), changes.getToRevision(), changes.getCoalesced(), events),
                 current);
+    }
+
+    /** Returns the effect of an event on the passing instances, or null if it has none. */
+    private static @Nullable InstanceEvent amongPassing(InstanceEvent event, boolean wasPassing) {
+        Instance after = event.after().filter(Instance::passing).orElse(null);
+        if (after == null && !wasPassing) {
+            return null;
+        }
+        Kind kind = after == null ? Kind.LEFT : wasPassing ? Kind.CHANGED : Kind.JOINED;
+        return new InstanceEvent(kind, event.revision(), event.key(), after, event.previousStatus(), event.reason());
     }
 }

@@ -4,6 +4,7 @@ import io.serviceregistry.client.EmptyReason;
 import io.serviceregistry.client.InstanceChanges;
 import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
+import java.util.List;
 import java.util.Map;
 
 /** A complete update of the watched instances: a snapshot or a set of changes. */
@@ -17,6 +18,7 @@ public sealed interface WatchUpdate {
      * @param cluster the cluster that sent the snapshot
      * @param clusterName the name of that cluster if it is a remote, or else its id
      * @param emptyReasons by service name, the reason that the registry gave for a requested service having no matching instance
+     * @param otherNamespaces by the name of each missing service, the namespaces that have a service of that name
      * @param authoritative true if missing instances must not be retained: the watch has failed over, or it reads a mirror, in which the
      *     node has already retained them
      */
@@ -26,6 +28,7 @@ public sealed interface WatchUpdate {
             ClusterIdentity cluster,
             String clusterName,
             Map<String, EmptyReason> emptyReasons,
+            Map<String, List<String>> otherNamespaces,
             boolean authoritative)
             implements WatchUpdate {
         public Synced {

@@ -2,7 +2,6 @@ package io.serviceregistry.client.internal.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.client.BackupDamagedException;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -17,10 +17,9 @@ import io.serviceregistry.client.testkit.FakeNodeTransport.Reply;
 import io.serviceregistry.client.testkit.FakeNodeTransport.Sent;
 import io.serviceregistry.client.testkit.ManualScheduler;
 import io.serviceregistry.client.testkit.TestResponses;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
-import io.serviceregistry.proto.v1.ListConsumersRequest;
-import io.serviceregistry.proto.v1.ListConsumersResponse;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.ResponseHeader;
@@ -97,21 +96,6 @@ class CallExecutorTest {
             scheduler.advance(Duration.ofSeconds(4));
             assertThat(call).isCompletedWithValue(granted);
             assertThat(nodes.sent()).extracting(Sent::address).containsExactly(first, second);
-        }
-
-        @Test
-        void olderNodesDoNotEndTheAttemptAtASlowNewerOne() {
-            var listed = ListConsumersResponse.newBuilder()
-                    .setHeader(found.getHeader())
-                    .build();
-            Status missing = Status.UNIMPLEMENTED.withDescription(
-                    "Method not found: registry.v1.DiagnosticsService/ListConsumers");
-            allNodes(request -> response(missing.asRuntimeException()));
-            nodes.node(first, request -> new Reply.After(Duration.ofSeconds(4), listed));
-            var call = calls.listConsumers(ListConsumersRequest.getDefaultInstance());
-            scheduler.advance(Duration.ofSeconds(4));
-            assertThat(call).isCompletedWithValue(listed);
-            assertThat(nodes.sent()).hasSize(3);
         }
 
         @Test
@@ -261,7 +245,8 @@ class CallExecutorTest {
 
         @Test
         void limitsTheAttemptsOfAPinnedCall() {
-            CompletableFuture<StatusResponse> call = calls.status("elsewhere:1");
+            CompletableFuture<StatusResponse> call =
+                    calls.call(AdminServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), "elsewhere:1");
             assertThat(failureOf(call, Duration.ofSeconds(1))).isInstanceOf(UnavailableException.class);
             assertThat(nodes.sent())
                     .extracting(Sent::address)
@@ -282,14 +267,20 @@ class CallExecutorTest {
         @Test
         void doesNotRetryACallWithoutIdThatMayHaveBeenApplied() {
             nodes.node(first, request -> response(Status.UNAVAILABLE.asRuntimeException()));
-            CompletableFuture<?> call = calls.transferLeadership(TransferLeadershipRequest.getDefaultInstance());
+            CompletableFuture<?> call = calls.call(
+                    AdminServiceGrpc.getTransferLeadershipMethod(),
+                    TransferLeadershipRequest.getDefaultInstance(),
+                    null);
             assertThat(failureOf(call, Duration.ofSeconds(1))).isInstanceOf(IndeterminateException.class);
             assertThat(nodes.sent()).hasSize(1);
         }
 
         @Test
         void retriesACallWithoutIdThatWasNotApplied() {
-            CompletableFuture<?> call = calls.transferLeadership(TransferLeadershipRequest.getDefaultInstance());
+            CompletableFuture<?> call = calls.call(
+                    AdminServiceGrpc.getTransferLeadershipMethod(),
+                    TransferLeadershipRequest.getDefaultInstance(),
+                    null);
             assertThat(failureOf(call, DEADLINE)).isInstanceOf(UnavailableException.class);
             assertThat(nodes.sent()).hasSizeGreaterThan(3);
         }

@@ -7,7 +7,6 @@ import io.grpc.StatusRuntimeException;
 import io.serviceregistry.client.CheckNotFoundException;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.FeatureLevelTooLowException;
-import io.serviceregistry.client.GrantNotFoundException;
 import io.serviceregistry.client.IndeterminateException;
 import io.serviceregistry.client.InstanceExistsException;
 import io.serviceregistry.client.InstanceNotFoundException;
@@ -15,15 +14,11 @@ import io.serviceregistry.client.InvalidFieldException;
 import io.serviceregistry.client.LeaseReplacedException;
 import io.serviceregistry.client.LeaseUnknownException;
 import io.serviceregistry.client.LimitExceededException;
-import io.serviceregistry.client.MemberNotFoundException;
-import io.serviceregistry.client.MembershipRefusedException;
 import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.OverrideNotFoundException;
 import io.serviceregistry.client.PermissionDeniedException;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.RevisionMismatchException;
-import io.serviceregistry.client.ServiceNotHeldException;
-import io.serviceregistry.client.TokenExistsException;
 import io.serviceregistry.client.UnauthenticatedException;
 import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.client.kv.ConditionFailedException;
@@ -54,16 +49,16 @@ class GrpcExceptionMapperTest {
             Map.entry("UNAUTHENTICATED", UnauthenticatedException.class),
             Map.entry("PERMISSION_DENIED", PermissionDeniedException.class),
             Map.entry("PERMISSION_CHANGED", UnavailableException.class),
-            Map.entry("GRANT_NOT_FOUND", GrantNotFoundException.class),
+            Map.entry("GRANT_NOT_FOUND", RegistryException.class),
             Map.entry("CHECK_NOT_FOUND", CheckNotFoundException.class),
             Map.entry("PROBE_REFUSED", InvalidFieldException.class),
-            Map.entry("TOKEN_EXISTS", TokenExistsException.class),
+            Map.entry("TOKEN_EXISTS", RegistryException.class),
             Map.entry("TOO_MANY_GRANTS", LimitExceededException.class),
             Map.entry("TOO_MANY_OVERRIDES", LimitExceededException.class),
             Map.entry("FEATURE_LEVEL_TOO_LOW", FeatureLevelTooLowException.class),
-            Map.entry("SERVICE_NOT_HELD", ServiceNotHeldException.class),
-            Map.entry("MEMBER_NOT_FOUND", MemberNotFoundException.class),
-            Map.entry("MEMBERSHIP_REFUSED", MembershipRefusedException.class),
+            Map.entry("SERVICE_NOT_HELD", RegistryException.class),
+            Map.entry("MEMBER_NOT_FOUND", RegistryException.class),
+            Map.entry("MEMBERSHIP_REFUSED", RegistryException.class),
             Map.entry("TOO_MANY_SESSIONS", LimitExceededException.class),
             Map.entry("TOO_MANY_LOCK_WAITERS", LimitExceededException.class),
             Map.entry("TOO_MANY_LOCKS", LimitExceededException.class),
@@ -82,6 +77,7 @@ class GrpcExceptionMapperTest {
             Map.entry("TOO_MANY_REMOTES", LimitExceededException.class),
             Map.entry("NAMESPACE_IN_USE", RegistryException.class),
             Map.entry("LAST_HEALTHY_INSTANCE", RegistryException.class),
+            Map.entry("NAMESPACE_NOT_FOUND", RegistryException.class),
             Map.entry("REQUEST_ID_REUSED", InvalidFieldException.class),
             Map.entry("INVALID_PAGE_TOKEN", InvalidFieldException.class),
             Map.entry("TOO_MANY_REQUESTS_REMEMBERED", UnavailableException.class),
@@ -200,12 +196,12 @@ class GrpcExceptionMapperTest {
                         LimitExceededException.class, e -> assertThat(e.limit()).isEqualTo("1048576"));
         assertThat(error.outcome()).isEqualTo(Outcome.NOT_APPLIED);
         assertThat(error.isRetrySafe()).isFalse();
-        assertThat(GrpcExceptionMapper.isDefinitive(error)).isFalse();
+        assertThat(ErrorClassifier.isDefinitive(error)).isFalse();
     }
 
     @Test
     void aWriteWhoseResponseIsOversizedMayHaveBeenApplied() {
-        assertThat(tooLarge(GrpcExceptionMapper.MAX_RESPONSE_BYTES).outcome()).isEqualTo(Outcome.INDETERMINATE);
+        assertThat(tooLarge(FailureDiagnosis.MAX_RESPONSE_BYTES).outcome()).isEqualTo(Outcome.INDETERMINATE);
     }
 
     private static RegistryException tooLarge(int limit) {
@@ -241,12 +237,20 @@ class GrpcExceptionMapperTest {
     }
 
     @Test
+    void aServerThatLacksAMethodIsNotANode() {
+        Status missing = Status.UNIMPLEMENTED.withDescription("Method not found: registry.v1.LockService/AcquireLock");
+        RegistryException error = map(missing.asRuntimeException(), CallRetrySafety.SINGLE_WRITE);
+        assertThat(error).isInstanceOf(UnavailableException.class).hasMessageContaining("is not a registry node");
+        assertThat(error.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+        assertThat(error.isRetrySafe()).isTrue();
+    }
+
+    @Test
     void readsTheRetryDelay() {
-        assertThat(GrpcExceptionMapper.retryDelay(
+        assertThat(FailureDiagnosis.retryDelay(
                         failure(TestResponses.error(Status.Code.RESOURCE_EXHAUSTED, "OVERLOADED", Map.of(), 1_250))))
                 .isEqualTo(Duration.ofMillis(1_250));
-        assertThat(GrpcExceptionMapper.retryDelay(
-                        failure(TestResponses.notApplied(Status.Code.UNAVAILABLE, "NO_LEADER"))))
+        assertThat(FailureDiagnosis.retryDelay(failure(TestResponses.notApplied(Status.Code.UNAVAILABLE, "NO_LEADER"))))
                 .isZero();
     }
 

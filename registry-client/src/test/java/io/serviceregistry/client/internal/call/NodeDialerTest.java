@@ -254,7 +254,7 @@ class NodeDialerTest {
             var env = new WatchDependencies(
                     time, watches, selector, backoff, InstantSource.system(), ended -> {}, () -> 0, () -> {}, dialer);
             var watch = new ReconnectingWatch(
-                    WatchQuery.of("payments"),
+                    WatchQuery.of("default/payments"),
                     new WatchListenerAdapter(
                             new WatchListener() {}, new ListenerNotifier(Runnable::run, Runnable::run)),
                     env);

@@ -68,6 +68,7 @@ class RpcCountersTest {
                         "BootstrapCluster",
                         "ClearOverride",
                         "ClearWeightOverride",
+                        "DeleteNamespace",
                         "Deregister",
                         "Discover",
                         "FinalizeUpgrade",

@@ -10,13 +10,13 @@ import io.grpc.ServerInterceptor;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.UnavailableException;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DescribeSignOnRequest;
 import io.serviceregistry.proto.v1.DescribeSignOnResponse;
 import io.serviceregistry.proto.v1.ResponseHeader;
-import io.serviceregistry.proto.v1.WhoAmIRequest;
-import io.serviceregistry.proto.v1.WhoAmIResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -41,22 +41,11 @@ class ConfinedTokenTest {
             implements ServerInterceptor {
         final List<String> calls = new CopyOnWriteArrayList<>();
         volatile ResponseHeader header = ids("prod", 7);
-        volatile boolean olderRelease;
 
         @Override
         public void describeSignOn(DescribeSignOnRequest request, StreamObserver<DescribeSignOnResponse> observer) {
-            if (olderRelease) {
-                super.describeSignOn(request, observer);
-            } else {
-                observer.onNext(
-                        DescribeSignOnResponse.newBuilder().setHeader(header).build());
-                observer.onCompleted();
-            }
-        }
-
-        @Override
-        public void whoAmI(WhoAmIRequest request, StreamObserver<WhoAmIResponse> observer) {
-            observer.onNext(WhoAmIResponse.newBuilder().setHeader(header).build());
+            observer.onNext(
+                    DescribeSignOnResponse.newBuilder().setHeader(header).build());
             observer.onCompleted();
         }
 
@@ -77,15 +66,16 @@ class ConfinedTokenTest {
 
     @Test
     void eachConnectionIsVerifiedOnce() {
-        client.status(node.address());
-        client.status(node.address());
+        AdminCalls.of(client).at(node.address()).call(AdminServiceGrpc.getStatusMethod());
+        AdminCalls.of(client).at(node.address()).call(AdminServiceGrpc.getStatusMethod());
         assertThat(access.calls).containsExactly("DescribeSignOn", "Status with token", "Status with token");
 
         node.stop();
         access.calls.clear();
         access.header = ids("prod", 8);
         node.restart();
-        assertThatThrownBy(() -> client.status(node.address())).hasMessageContaining("another cluster");
+        assertThatThrownBy(() -> AdminCalls.of(client).at(node.address()).call(AdminServiceGrpc.getStatusMethod()))
+                .hasMessageContaining("another cluster");
         assertThat(access.calls).containsOnly("DescribeSignOn");
     }
 
@@ -98,26 +88,14 @@ class ConfinedTokenTest {
     void aNodeReceivesTheTokenOnlyAfterItReportsBothIds(String clusterId, long foundingId, String reason) {
         access.header = ids(clusterId, foundingId);
 
-        assertThatThrownBy(() -> client.status(node.address()))
+        assertThatThrownBy(() -> AdminCalls.of(client).at(node.address()).call(AdminServiceGrpc.getStatusMethod()))
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining(reason);
         assertThat(access.calls).containsOnly("DescribeSignOn");
 
         access.header = ids("prod", 7);
-        client.status(node.address());
+        AdminCalls.of(client).at(node.address()).call(AdminServiceGrpc.getStatusMethod());
         assertThat(access.calls).endsWith("Status with token");
-    }
-
-    @Test
-    void aNodeOfAnOlderReleaseIsVerifiedToo() {
-        access.olderRelease = true;
-        access.header = ids("prod", 8);
-        assertThatThrownBy(() -> client.status(node.address())).hasMessageContaining("another cluster");
-        assertThat(access.calls).containsOnly("DescribeSignOn", "WhoAmI");
-
-        access.header = ids("prod", 7);
-        assertThat(client.describeSignOn(node.address()).foundingId()).isEqualTo(7);
-        assertThat(access.calls).endsWith("WhoAmI with token");
     }
 
     private static ResponseHeader ids(String clusterId, long foundingId) {

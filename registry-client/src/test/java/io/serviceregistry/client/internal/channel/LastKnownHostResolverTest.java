@@ -30,6 +30,16 @@ class LastKnownHostResolverTest {
         assertThatExceptionOfType(UnknownHostException.class).isThrownBy(() -> hosts.addresses("n1"));
     }
 
+    @Test
+    void localhostIsTheHostWhoseOwnNameResolvesToALoopbackAddress() throws UnknownHostException {
+        names.put("localhost", InetAddress.getLoopbackAddress());
+        names.put("n1", InetAddress.getByAddress(new byte[] {127, 0, 1, 1}));
+        names.put("elsewhere", InetAddress.getByAddress(new byte[] {(byte) 203, 0, 113, 7}));
+        assertThat(hosts.isSameHost("localhost", "n1")).isTrue();
+        assertThat(hosts.isSameHost("elsewhere", "n1")).isFalse();
+        assertThat(hosts.isSameHost("localhost", "elsewhere")).isFalse();
+    }
+
     private InetAddress[] lookUp(String host) throws UnknownHostException {
         if (!names.containsKey(host)) {
             throw new UnknownHostException(host);

@@ -50,7 +50,7 @@ class AutoRenewedRegistrationTest {
             TestResponses.notApplied(Status.Code.FAILED_PRECONDITION, "LEASE_REPLACED");
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
-    private final InstanceSpec spec = InstanceSpec.of("payments", "i-1", "http://10.0.0.7:8080")
+    private final InstanceSpec spec = InstanceSpec.of("default/payments", "i-1", "http://10.0.0.7:8080")
             .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(9)));
     private final ManualScheduler scheduler = new ManualScheduler();
     private final FakeRegistrationRpcs registry = new FakeRegistrationRpcs(scheduler);
@@ -217,7 +217,8 @@ class AutoRenewedRegistrationTest {
         }
 
         @Test
-        void replacedLeaseFencesPermanently() {
+        void staysFencedWhileItsSuccessorIsRegistered() {
+            existingInstance(42, 6_000, "http://10.0.0.9:8080");
             AutoRenewedRegistration registration = start();
             scheduler.advance(Duration.ofSeconds(1));
             streams.outcomes(leaseId -> RenewalStatus.REPLACED);
@@ -231,7 +232,7 @@ class AutoRenewedRegistrationTest {
 
         @Test
         void reclaimsItsIdOnlyWhenTheSuccessorHasExpiredAndIsNotRetained() {
-            start().reclaimWhenVacant();
+            start();
             scheduler.advance(Duration.ofSeconds(1));
             streams.outcomes(leaseId -> leaseId == 1 ? RenewalStatus.REPLACED : RenewalStatus.RENEWED);
             Instance.Builder successor =
@@ -253,6 +254,7 @@ class AutoRenewedRegistrationTest {
 
         @Test
         void isFencedIfReRegistrationFindsANewerLease() {
+            existingInstance(42, 6_000, "http://10.0.0.9:8080");
             AutoRenewedRegistration registration = start();
             scheduler.advance(Duration.ofSeconds(1));
             streams.outcomes(leaseId -> RenewalStatus.UNKNOWN);
@@ -334,6 +336,19 @@ class AutoRenewedRegistrationTest {
             assertThat(registry.sent(UpdateRequest.class))
                     .extracting(UpdateRequest::getWeight)
                     .containsExactly(1, 50);
+        }
+
+        @Test
+        void sendsAnAssignedFieldThatKeepsItsValue() {
+            AutoRenewedRegistration registration = start();
+            scheduler.advance(Duration.ofSeconds(1));
+            CompletableFuture<Void> acknowledged = registration.change(now -> now, UpdatableField.WEIGHT);
+            scheduler.advance(Duration.ofSeconds(1));
+            assertThat(acknowledged).isCompleted();
+            assertThat(registry.sent(UpdateRequest.class)).singleElement().satisfies(update -> {
+                assertThat(update.getWeight()).isEqualTo(spec.weight());
+                assertThat(update.hasMetadata()).isFalse();
+            });
         }
 
         @Test
@@ -472,6 +487,26 @@ class AutoRenewedRegistrationTest {
         }
 
         @Test
+        void aChangeFailsAtOnceWhileFencedAndAppliesWhenTheSuccessorHasGone() {
+            AutoRenewedRegistration registration = start();
+            scheduler.advance(Duration.ofSeconds(1));
+            streams.outcomes(leaseId -> leaseId == 1 ? RenewalStatus.REPLACED : RenewalStatus.RENEWED);
+            existingInstance(42, 6_000, "http://10.0.0.9:8080");
+            scheduler.advance(Duration.ofMinutes(1));
+            CompletableFuture<Void> acknowledged = registration.change(now -> now.withWeight(7));
+            scheduler.drain();
+            assertThat(acknowledged).isCompletedExceptionally();
+
+            registry.onGet(request -> TestResponses.notApplied(Status.Code.NOT_FOUND, "INSTANCE_NOT_FOUND"));
+            scheduler.advance(Duration.ofSeconds(7));
+
+            assertThat(listener.states)
+                    .endsWith(new RegistrationState.Fenced(1), new RegistrationState.Registered(2, 102));
+            assertThat(registry.sent(RegisterRequest.class).get(1).getInstance().getWeight())
+                    .isEqualTo(7);
+        }
+
+        @Test
         void revertsARejectedChange() {
             AutoRenewedRegistration registration = start();
             scheduler.advance(Duration.ofSeconds(1));
@@ -602,16 +637,16 @@ class AutoRenewedRegistrationTest {
             registry.onRegister(
                     request -> request.getRequestId().getSequence() == 1 ? tooOld : registry.grant(request));
         }
+    }
 
-        private void existingInstance(long leaseId, long registeredAtMillis, String uri) {
-            Instance.Builder instance = Instance.newBuilder()
-                    .setLeaseId(leaseId)
-                    .setRegisteredRevision(77)
-                    .setRegisteredAtMillis(registeredAtMillis);
-            instance.getSpecBuilder().addEndpointsBuilder().setUri(uri);
-            registry.onGet(request ->
-                    GetInstanceResponse.newBuilder().setInstance(instance).build());
-        }
+    private void existingInstance(long leaseId, long registeredAtMillis, String uri) {
+        Instance.Builder instance = Instance.newBuilder()
+                .setLeaseId(leaseId)
+                .setRegisteredRevision(77)
+                .setRegisteredAtMillis(registeredAtMillis);
+        instance.getSpecBuilder().addEndpointsBuilder().setUri(uri);
+        registry.onGet(request ->
+                GetInstanceResponse.newBuilder().setInstance(instance).build());
     }
 
     private AutoRenewedRegistration start() {

@@ -124,13 +124,13 @@ class LeaseCountersTest {
         registry.onRegister(request -> TestResponses.notApplied(Status.Code.INVALID_ARGUMENT, "INVALID_FIELD"));
         start("rejected");
         scheduler.advance(ONE_ROUND);
-        assertThat(registrations()).isEqualTo(new Registrations(0, 0, 0, 1, 1, 1, 0, 0));
+        assertThat(registrations()).isEqualTo(new Registrations(0, 0, 0, 0, 1, 1, 0, 0));
         assertThat(leases().replaced()).isEqualTo(1);
         assertThat(leases().kept()).isZero();
     }
 
     private AutoRenewedRegistration start(String id) {
-        InstanceSpec spec = InstanceSpec.of("payments", id, "http://10.0.0.7:8080")
+        InstanceSpec spec = InstanceSpec.of("default/payments", id, "http://10.0.0.7:8080")
                 .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(9)));
         AutoRenewedRegistration registration =
                 new AutoRenewedRegistration(spec, RegistrationOptions.DEFAULT, environment);
@@ -143,6 +143,6 @@ class LeaseCountersTest {
     }
 
     private Registrations registrations() {
-        return renewer.counts().registrations(0, 0, 0);
+        return renewer.counts().registrations(0, 0, 0, 0);
     }
 }

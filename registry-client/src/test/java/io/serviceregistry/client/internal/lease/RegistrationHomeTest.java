@@ -29,7 +29,7 @@ class RegistrationHomeTest {
     private final RegistrationDependencies inWest = dependencies(west);
     private RegistrationDependencies home = inEast;
     private final AutoRenewedRegistration registration = new AutoRenewedRegistration(
-            InstanceSpec.of("payments", "i-1", "http://10.0.0.7:8080"),
+            InstanceSpec.of("default/payments", "i-1", "http://10.0.0.7:8080"),
             RegistrationOptions.DEFAULT,
             new HomeRoute<RegistrationDependencies>() {
                 @Override

@@ -149,6 +149,7 @@ class MemberDiscoveryTest {
     @Test
     void triesAnAdvertisedAddressOnlyIfNoConfiguredOneReachesItsNode() {
         makeReachable("n1=a:1", "n2=b:1");
+        members.setAlias("a:1", "inside-1:7400");
         members.setMembers(10, "n1=inside-1:7400", "n2=inside-2:7400", "n3=inside-3:7400");
         startPolling();
         assertThat(selector.ring()).containsExactlyInAnyOrderElementsOf(CONFIGURED);
@@ -161,6 +162,16 @@ class MemberDiscoveryTest {
         members.contacted().clear();
         awaitPoll();
         assertThat(members.contacted()).isEmpty();
+    }
+
+    @Test
+    void staysWithLoadBalancersAlthoughTheMembersAreReachable() {
+        makeReachable("n1=a:1", "n1=b:1", "n1=c:1", "n1=d:1", "n2=e:1");
+        members.setMembers(10, "n1=d:1", "n2=e:1");
+        startPolling();
+        awaitPoll();
+        assertThat(selector.ring()).containsExactlyInAnyOrderElementsOf(CONFIGURED);
+        assertThat(members.contacted()).doesNotContain("d:1", "e:1");
     }
 
     @Test

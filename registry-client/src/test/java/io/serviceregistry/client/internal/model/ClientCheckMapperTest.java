@@ -44,12 +44,6 @@ class ClientCheckMapperTest {
     }
 
     @Test
-    void aProbeIsSentWithoutTheStatusThatAnOlderNodeRequires() {
-        assertThat(ClientCheckMapper.toWire(Check.probed("ready", probe)).getStatusValue())
-                .isZero();
-    }
-
-    @Test
     void toStringHidesHeaderValues() {
         assertThat(Check.probed("ready", probe).toString())
                 .contains("Authorization")

@@ -16,8 +16,6 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.NodeRole;
-import io.serviceregistry.client.OverridePage;
-import io.serviceregistry.client.OverrideRequest;
 import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegisterCondition;
@@ -28,7 +26,6 @@ import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.StatusOverride;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
-import io.serviceregistry.proto.v1.ListOverridesResponse;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.ServiceKey;
 import io.serviceregistry.proto.v1.UpdateRequest;
@@ -43,7 +40,7 @@ import org.junit.jupiter.api.Test;
 
 class ClientInstanceMapperTest {
 
-    private final InstanceSpec full = InstanceSpec.of(new InstanceKey("prod", "payments", "i-1"))
+    private final InstanceSpec ordinary = InstanceSpec.of(new InstanceKey("prod", "payments", "i-1"))
             .withEndpoint("http", "http://10.0.0.7:8080")
             .withEndpoint("admin", "http://10.0.0.7:9090")
             .withMetadata("version", "7")
@@ -54,10 +51,27 @@ class ClientInstanceMapperTest {
             .withStatus(ReportedStatus.STARTING)
             .withChecks(List.of(new Check("db", CheckStatus.WARNING, "slow")))
             .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(5)).withRemoveAfter(Duration.ZERO));
+    private final InstanceSpec full = ClientInstanceMapper.spec(
+            ClientInstanceMapper.toWire(ordinary.withExclusiveTags(Set.of("primary"))).toBuilder()
+                    .addWithheldTags("leader")
+                    .build());
+
+    @Test
+    void theDeclaredTagsIncludeWithheldOnesAndOmitHeldOnes() {
+        assertThat(full.withTags(Set.of("blue", "primary")).withDeclaredTags())
+                .isEqualTo(ordinary.withTags(Set.of("blue", "leader")).withExclusiveTags(Set.of("primary")));
+    }
+
+    @Test
+    void givingUpAClaimLeavesNoOrdinaryTag() {
+        InstanceSpec holder = full.withTags(Set.of("blue", "primary"));
+
+        assertThat(holder.withExclusiveTags(Set.of()).tags()).containsExactly("blue");
+    }
 
     @Test
     void theSampleSetsEveryFieldOfASpec() throws ReflectiveOperationException {
-        InstanceSpec defaults = InstanceSpec.of(InstanceKey.of("other", "i-0"));
+        InstanceSpec defaults = InstanceSpec.of(InstanceKey.of("default/other", "i-0"));
         for (RecordComponent field : InstanceSpec.class.getRecordComponents()) {
             assertThat(field.getAccessor().invoke(full))
                     .as(field.getName())
@@ -110,6 +124,7 @@ class ClientInstanceMapperTest {
                         .setStatus(io.serviceregistry.proto.v1.EffectiveStatus.EFFECTIVE_STATUS_DRAINING)
                         .setReason("why")
                         .setOwner("who")
+                        .setSetBy("jwt:eva")
                         .setExpiresAtMillis(2))
                 .setRegisteredRevision(3)
                 .setModifiedRevision(4)
@@ -119,41 +134,45 @@ class ClientInstanceMapperTest {
                 .setLapses(7)
                 .setRenewals(8)
                 .setLeaseRemainingMillis(9)
+                .setDeclaredWeight(10)
+                .setWarmup(io.serviceregistry.proto.v1.Warmup.newBuilder()
+                        .setStartedAtMillis(11)
+                        .setDurationMillis(12))
                 .build());
         assertThat(instance)
                 .hasToString("Instance[spec=" + full + ", leaseId=1, status=DRAINING, held=true, healthy=true,"
                         + " override=StatusOverride[scope=instance " + full.key()
-                        + ", status=DRAINING, reason=why, owner=who, expiresAtMillis=2],"
+                        + ", status=DRAINING, reason=why, owner=who, expiresAtMillis=2, setBy=jwt:eva],"
                         + " registeredRevision=3, modifiedRevision=4, registeredAtMillis=5, modifiedAtMillis=6,"
-                        + " reason=OVERRIDDEN, lapses=7, renewals=8, leaseRemaining=PT0.009S]");
+                        + " reason=OVERRIDDEN, lapses=7, renewals=8, leaseRemaining=PT0.009S, declaredWeight=10,"
+                        + " warmup=Warmup[startedAtMillis=11, duration=PT0.012S]]");
     }
 
     @Test
     void mapsOverrideScopes() {
         var override = io.serviceregistry.proto.v1.Override.newBuilder().setReason("why");
-        ListOverridesResponse response = ListOverridesResponse.newBuilder()
-                .addOverrides(override.setInstance(ClientRequestMapper.key(full.key())))
-                .addOverrides(override.setService(
-                        ServiceKey.newBuilder().setNamespace("default").setService("payments")))
-                .addOverrides(override.setZone(
-                        ZoneKey.newBuilder().setNamespace("default").setZone("a")))
-                .addOverrides(override.clearScope()) // like a scope from a newer schema
-                .setNextPageToken("more")
-                .build();
-        OverridePage page = ClientResponseMapper.overrides(response);
-        assertThat(page.overrides())
+        var wire = io.serviceregistry.proto.v1.Instance.newBuilder().setSpec(ClientInstanceMapper.toWire(full));
+        assertThat(List.of(
+                        override.setInstance(ClientRequestMapper.key(full.key()))
+                                .build(),
+                        override.setService(ServiceKey.newBuilder()
+                                        .setNamespace("default")
+                                        .setService("payments"))
+                                .build(),
+                        override.setZone(ZoneKey.newBuilder()
+                                        .setNamespace("default")
+                                        .setZone("a"))
+                                .build(),
+                        override.clearScope().build())) // like a scope from a newer schema
+                .map(each -> ClientInstanceMapper.instance(
+                                wire.setOverride(each).build())
+                        .override())
                 .extracting(StatusOverride::scope)
                 .containsExactly(
                         OverrideScope.instance(full.key()),
                         OverrideScope.service("default", "payments"),
-                        OverrideScope.zone("default", "a"));
-        assertThat(page.hasNext()).isTrue();
-        for (StatusOverride each : page.overrides()) {
-            assertThat(ClientRequestMapper.setOverride(
-                                    new OverrideRequest(each.scope(), EffectiveStatus.DOWN, "", "", null))
-                            .hasKey())
-                    .isEqualTo(each.scope() instanceof OverrideScope.OfInstance);
-        }
+                        OverrideScope.zone("default", "a"),
+                        OverrideScope.instance(full.key()));
     }
 
     @Test

@@ -7,26 +7,35 @@ import io.netty.pkitesting.X509Bundle;
 import io.serviceregistry.internal.tls.ClientCertificateAndKey;
 import io.serviceregistry.internal.tls.PemCertificateReader;
 import io.serviceregistry.node.testkit.TestCertificateAuthority;
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class PemCertificateReaderTest {
     @TempDir
     private Path folder;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void aFileFromWindowsWithNotesBetweenItsCertificatesIsRead(Charset charset) throws Exception {
+    @Test
+    void aCertificateThatWasAppendedInUtf16IsNotSkipped() throws Exception {
+        String pem = new TestCertificateAuthority().root().getCertificatePEM();
+        Path file = Files.writeString(folder.resolve("ca.pem"), pem);
+        Files.writeString(file, pem, StandardCharsets.UTF_16LE, StandardOpenOption.APPEND);
+
+        assertThatThrownBy(() -> PemCertificateReader.read(file))
+                .hasMessageContainingAll(file.toString(), "is not UTF-8");
+    }
+
+    @Test
+    void aFileFromWindowsWithNotesBetweenItsCertificatesIsRead() throws Exception {
         X509Bundle first = new TestCertificateAuthority().root();
         X509Bundle second = new TestCertificateAuthority().root();
         String text = '\uFEFF' + first.getCertificatePEM() + "subject=B\u00fcro\n" + second.getCertificatePEM();
-        Path file = Files.writeString(folder.resolve("ca.pem"), text.replaceAll("\\R", "\r\n"), charset);
+        Path file = Files.writeString(folder.resolve("ca.pem"), text.replaceAll("\\R", "\r\n"));
         assertThat(PemCertificateReader.read(file)).containsExactly(first.getCertificate(), second.getCertificate());
     }
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests views of remote clusters and views with failover, with fake nodes in virtual time. */
 class FederatedViewTest {
 
-    private static final ViewQuery PAYMENTS = ViewQuery.of("payments");
+    private static final ViewQuery PAYMENTS = ViewQuery.of("default/payments");
 
     private final ManualScheduler scheduler = new ManualScheduler();
     private final FakeWatchStreams streams = new FakeWatchStreams();
@@ -141,7 +141,11 @@ class FederatedViewTest {
                 () -> {},
                 ConnectionGate.OPEN);
         var environment = new LiveServiceView.Environment(
-                scheduler, () -> watches, new ListenerNotifier(Runnable::run, Runnable::run), InstantSource.system());
+                scheduler,
+                () -> watches,
+                new ListenerNotifier(Runnable::run, Runnable::run),
+                InstantSource.system(),
+                List.of("a:7400"));
         LiveServiceView view = new LiveServiceView(query, cluster, environment).start();
         scheduler.drain();
         return view;

@@ -29,8 +29,11 @@ import io.serviceregistry.client.testkit.ClientTestSeeds;
 import io.serviceregistry.client.testkit.FakeWatchStreams;
 import io.serviceregistry.client.testkit.ManualScheduler;
 import io.serviceregistry.client.testkit.TestResponses;
+import io.serviceregistry.client.testkit.TestWatchResponses;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.EffectiveStatus;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,7 +55,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class LiveServiceViewTest {
 
-    private static final ViewQuery PAYMENTS = ViewQuery.of("payments");
+    private static final ViewQuery PAYMENTS = ViewQuery.of("default/payments");
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
     private static final Duration TTL = Duration.ofSeconds(15);
     private static final io.serviceregistry.proto.v1.EmptyReason UNEXPLAINED =
@@ -63,6 +66,7 @@ class LiveServiceViewTest {
     private final ManualScheduler scheduler = new ManualScheduler();
     private final FakeWatchStreams streams = new FakeWatchStreams();
     private final List<ViewChange> observed = new ArrayList<>();
+    private List<String> addresses = List.of("a:7400", "b:7400");
     private Instant wallClock = Instant.parse("2026-01-01T00:00:00Z");
 
     @TempDir
@@ -125,6 +129,50 @@ class LiveServiceViewTest {
         assertThat(ids(view.current().healthy())).containsExactly("i-1");
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', 2", "primary, 1"})
+    void aRetainedInstanceLosesItsExclusiveTagBeforeAnotherGainsIt(String selector, int instances) {
+        LiveServiceView view = startView(PAYMENTS.withSelector(selector));
+        streams.last().send(snapshot(holder("i-2")));
+        streams.last().send(synced(7));
+
+        streams.last().send(snapshot(holder("i-1")));
+        streams.last().send(synced("another", 1, UNEXPLAINED));
+
+        assertThat(view.current().healthy())
+                .hasSize(instances)
+                .filteredOn(instance -> instance.spec().tags().contains("primary"))
+                .extracting(instance -> instance.key().instanceId())
+                .containsExactly("i-1");
+        assertThat(observed.get(observed.size() - 1).events())
+                .extracting(event -> event.key().instanceId())
+                .containsExactly("i-2", "i-1");
+    }
+
+    @Test
+    void aNewSnapshotReportsTheLossOfOneOfTwoTagsBeforeItsGain() {
+        startView(PAYMENTS);
+        var both = holder("i-2").toBuilder();
+        both.getSpecBuilder().addTags("backup").addExclusiveTags("backup");
+        streams.last().send(snapshot(both.build()));
+        streams.last().send(synced(7));
+
+        both.getSpecBuilder().clearTags().addTags("backup");
+        streams.last().send(snapshot(holder("i-1")));
+        streams.last().send(snapshot(both.build()));
+        streams.last().send(synced(9));
+
+        assertThat(observed.get(observed.size() - 1).events())
+                .extracting(event -> event.key().instanceId())
+                .containsExactly("i-2", "i-1");
+    }
+
+    private static io.serviceregistry.proto.v1.Instance holder(String id) {
+        var holder = TestWatchResponses.instance(id).toBuilder();
+        holder.getSpecBuilder().addTags("primary").addExclusiveTags("primary");
+        return holder.build();
+    }
+
     @Test
     void retainsInstancesWhileTheyRegisterWithANewCluster() {
         LiveServiceView view = startView(PAYMENTS);
@@ -145,6 +193,28 @@ class LiveServiceViewTest {
                 .as("a live i-1 would have registered again by now")
                 .containsExactly("i-2");
         assertThat(view.current().source()).isEqualTo(Source.REGISTRY);
+    }
+
+    @Test
+    void aViewOfPassingInstancesRetainsNoneAfterADataLoss() {
+        LiveServiceView view = startView(PAYMENTS.withPassingOnly());
+        sendSnapshot(7, "i-1");
+        assertThat(ids(view.current().all())).containsExactly("i-1");
+        streams.last().send(synced("another", 1, NO_SUCH_SERVICE));
+        assertThat(view.current().all()).isEmpty();
+    }
+
+    @Test
+    void aViewOfPassingInstancesDoesNotLoadTheCacheFileOfAnotherView() {
+        LiveServiceView former = startView(PAYMENTS.withCache(directory));
+        streams.last().send(snapshot(instance("i-1", EffectiveStatus.EFFECTIVE_STATUS_WARN)));
+        streams.last().send(synced(7));
+        close(former);
+
+        assertThat(startView(PAYMENTS.withCache(directory).withPassingOnly())
+                        .current()
+                        .all())
+                .isEmpty();
     }
 
     @Test
@@ -200,12 +270,43 @@ class LiveServiceViewTest {
     }
 
     @Test
-    void retainsCachedInstancesOfAnotherClusterForTheirTtl() {
+    void dropsCachedInstancesAsSoonAsAnotherClusterResponds() {
         LiveServiceView former = startView(PAYMENTS.withCache(directory));
         sendSnapshot(7, "i-1");
         close(former);
         LiveServiceView view = startView(PAYMENTS.withCache(directory));
         streams.last().send(synced("another", 9, NO_SUCH_SERVICE));
+        assertThat(view.current().all()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"b:7400, CACHE", "b:7401, NONE"})
+    void usesTheCacheFileOnlyIfItSharesAnAddressWithTheClient(String address, Source expected) {
+        LiveServiceView former = startView(PAYMENTS.withCache(directory));
+        sendSnapshot(7, "i-1");
+        close(former);
+        addresses = List.of("c:7400", address);
+        assertThat(startView(PAYMENTS.withCache(directory)).current().source()).isEqualTo(expected);
+    }
+
+    @Test
+    void repeatsAFailedWriteOfTheCacheFile() throws IOException {
+        Path blocked = Files.createFile(directory.resolve("cache"));
+        startView(PAYMENTS.withCache(blocked));
+        sendSnapshot(7, "i-1");
+        scheduler.advance(Duration.ofSeconds(3));
+        Files.delete(blocked);
+        scheduler.advance(Duration.ofSeconds(1));
+        assertThat(ids(startView(PAYMENTS.withCache(blocked)).current().all())).containsExactly("i-1");
+    }
+
+    @Test
+    void retainsCachedInstancesForTheirTtlIfTheirClusterHasLostItsData() {
+        LiveServiceView former = startView(PAYMENTS.withCache(directory));
+        sendSnapshot(7, "i-1");
+        close(former);
+        LiveServiceView view = startView(PAYMENTS.withCache(directory));
+        streams.last().send(synced(2));
         assertThat(ids(view.current().healthy())).containsExactly("i-1");
         scheduler.advance(TTL);
         assertThat(view.current().healthy()).isEmpty();
@@ -261,7 +362,7 @@ class LiveServiceViewTest {
         for (int i = 1; i <= 50; i++) {
             streams.last().send(changes(i - 1, i, false, joined("i-" + i, i)));
         }
-        ViewCacheFile file = new ViewCacheFile(directory, PAYMENTS, ClusterChoice.DEFAULT);
+        ViewCacheFile file = new ViewCacheFile(directory, PAYMENTS, ClusterChoice.DEFAULT, addresses);
         assertThat(file.load())
                 .hasValueSatisfying(saved -> assertThat(saved.revision()).isZero());
         scheduler.advance(Duration.ofNanos(ViewCacheWriter.MIN_INTERVAL_NANOS));
@@ -392,7 +493,11 @@ class LiveServiceViewTest {
                 query,
                 ClusterChoice.DEFAULT,
                 new LiveServiceView.Environment(
-                        scheduler, () -> watches, new ListenerNotifier(Runnable::run, Runnable::run), () -> wallClock));
+                        scheduler,
+                        () -> watches,
+                        new ListenerNotifier(Runnable::run, Runnable::run),
+                        () -> wallClock,
+                        addresses));
         view.addListener(
                 new ViewListener() {
                     @Override

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 class ViewCacheFileFuzzTest {
     private static final int CHECKED_FROM = Long.BYTES + Integer.BYTES;
     private static final Instance INSTANCE = new Instance(
-            InstanceSpec.of("payments", "i-1", "http://10.0.0.7:8080")
+            InstanceSpec.of("default/payments", "i-1", "http://10.0.0.7:8080")
                     .withMetadata("version", "2")
                     .withWeight(7)
                     .withChecks(List.of(Check.probed("web", Probe.http("/health"))))
@@ -50,13 +50,15 @@ class ViewCacheFileFuzzTest {
             EffectiveStatus.DRAINING,
             false,
             false,
-            new StatusOverride(OverrideScope.zone("default", "a"), EffectiveStatus.DRAINING, "why", "who", 9),
+            new StatusOverride(OverrideScope.zone("default", "a"), EffectiveStatus.DRAINING, "why", "who", 9, ""),
             3,
             4,
             5,
             6,
             ChangeReason.OVERRIDDEN,
             7,
+            0,
+            null,
             0,
             null);
 
@@ -72,7 +74,8 @@ class ViewCacheFileFuzzTest {
     @BeforeEach
     void save() throws IOException {
         logger.setLevel(Level.OFF); // each input would log a stack trace
-        views = new ViewCacheFile(directory, ViewQuery.of("payments"), ClusterChoice.DEFAULT);
+        views = new ViewCacheFile(
+                directory, ViewQuery.of("default/payments"), ClusterChoice.DEFAULT, List.of("a:7400"));
         views.save(new CachedServiceViewFile(
                 new ClusterIdentity("cluster", 7), "west", 42, List.of(INSTANCE), Instant.EPOCH));
         try (Stream<Path> files = Files.list(directory)) {

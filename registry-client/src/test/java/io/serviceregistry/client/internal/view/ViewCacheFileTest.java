@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -28,9 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that a view cache file is loaded intact or not at all, which is part of the guarantee {@code LabelledSource}. */
 class ViewCacheFileTest {
 
-    private static final ViewQuery QUERY = ViewQuery.of("payments");
+    private static final ViewQuery QUERY = ViewQuery.of("default/payments");
     private static final Instance FULL = new Instance(
-            InstanceSpec.of("payments", "i-1", "http://10.0.0.7:8080")
+            InstanceSpec.of("default/payments", "i-1", "http://10.0.0.7:8080")
                     .withMetadata("version", "2")
                     .withTags(Set.of("canary"))
                     .withZone("a")
@@ -41,7 +42,8 @@ class ViewCacheFileTest {
             EffectiveStatus.LAPSED,
             true,
             true,
-            new StatusOverride(OverrideScope.zone("default", "a"), EffectiveStatus.DRAINING, "why", "who", 9),
+            new StatusOverride(
+                    OverrideScope.zone("default", "a"), EffectiveStatus.DRAINING, "why", "who", 9, "jwt:eva"),
             3,
             4,
             5,
@@ -49,6 +51,8 @@ class ViewCacheFileTest {
             ChangeReason.OVERRIDDEN,
             7,
             0,
+            null,
+            50,
             null);
     private static final CachedServiceViewFile SAVED = new CachedServiceViewFile(
             new ClusterIdentity("cluster", 7), "west", 42, List.of(FULL), Instant.parse("2026-01-01T00:00:00.123Z"));
@@ -58,7 +62,8 @@ class ViewCacheFileTest {
 
     @Test
     void roundTripsAllFields() throws IOException {
-        ViewCacheFile file = new ViewCacheFile(directory.resolve("made/when needed"), QUERY, ClusterChoice.DEFAULT);
+        ViewCacheFile file = new ViewCacheFile(
+                directory.resolve("made/when needed"), QUERY, ClusterChoice.DEFAULT, List.of("a:7400"));
         assertThat(file.load()).isEmpty();
         file.save(SAVED);
         assertThat(file.load()).contains(SAVED);
@@ -68,8 +73,27 @@ class ViewCacheFileTest {
     }
 
     @Test
+    void loadsAFileOfVersion1() throws IOException {
+        // Written by release 1.3.0.
+        String content = "UlZJRVcAAAHWF9cRAAAAAAAAAAAKEwoHY2x1c3RlcjAqWAdqBHdlc3QaUQo/ChgKB2RlZmF1bHQSCHBheW1l"
+                + "bnRzGgNpLTESFhIUaHR0cDovLzEwLjAuMC43OjgwODAwZDgCSgcImHUY4NQDEAwYATADOARABUgGWAdwAQ==";
+        Files.write(
+                directory.resolve("default.payments-ac0a4a52e6f220c6.view"),
+                Base64.getDecoder().decode(content));
+
+        var view = new ViewCacheFile(directory, QUERY, ClusterChoice.DEFAULT, List.of("a:7400"))
+                .load()
+                .orElseThrow();
+
+        assertThat(view.cluster()).isEqualTo(new ClusterIdentity("cluster", 7));
+        assertThat(view.instances())
+                .extracting(Instance::key)
+                .containsExactly(InstanceKey.of("default/payments", "i-1"));
+    }
+
+    @Test
     void ignoresTheFileAfterAnyBitFlipOrTruncation() throws IOException {
-        ViewCacheFile file = new ViewCacheFile(directory, QUERY, ClusterChoice.DEFAULT);
+        ViewCacheFile file = new ViewCacheFile(directory, QUERY, ClusterChoice.DEFAULT, List.of("a:7400"));
         file.save(SAVED);
         Path saved = onlyFile();
         byte[] whole = Files.readAllBytes(saved);
@@ -92,11 +116,11 @@ class ViewCacheFileTest {
                 QUERY,
                 QUERY.withSelector("version=2"),
                 QUERY.inNamespace("other"),
-                ViewQuery.of("orders"),
+                ViewQuery.of("default/orders"),
                 ViewQuery.of(longest + "a").inNamespace(longest),
                 ViewQuery.of(longest + "b").inNamespace(longest));
         for (ViewQuery query : queries) {
-            new ViewCacheFile(directory, query, ClusterChoice.DEFAULT).save(SAVED);
+            new ViewCacheFile(directory, query, ClusterChoice.DEFAULT, List.of("a:7400")).save(SAVED);
         }
         try (var files = Files.list(directory)) {
             assertThat(files).hasSize(queries.size());
@@ -106,7 +130,7 @@ class ViewCacheFileTest {
     @Test
     void unrecognizedStatusIsNotLoadedAsHealthy() throws IOException {
         Instance strange = new Instance(
-                InstanceSpec.of(InstanceKey.of("payments", "i-2"))
+                InstanceSpec.of(InstanceKey.of("default/payments", "i-2"))
                         .withStatus(io.serviceregistry.client.ReportedStatus.UNRECOGNIZED)
                         .withChecks(List.of(new Check("new", CheckStatus.UNRECOGNIZED, ""))),
                 1,
@@ -121,8 +145,10 @@ class ViewCacheFileTest {
                 ChangeReason.UNRECOGNIZED,
                 0,
                 0,
+                null,
+                0,
                 null);
-        ViewCacheFile file = new ViewCacheFile(directory, QUERY, ClusterChoice.DEFAULT);
+        ViewCacheFile file = new ViewCacheFile(directory, QUERY, ClusterChoice.DEFAULT, List.of("a:7400"));
         file.save(new CachedServiceViewFile(
                 new ClusterIdentity("cluster", 7), "west", 1, List.of(strange), Instant.EPOCH));
         Instance loaded = file.load().orElseThrow().instances().get(0);

@@ -35,7 +35,7 @@ class CountingWatchStreamsTest {
     private final CountingWatchStreams.Counters counters = new CountingWatchStreams.Counters();
     private final CountingWatchStreams counted = new CountingWatchStreams(nodes, counters);
     private final ReconnectingWatch watch = new ReconnectingWatch(
-            WatchQuery.of("payments"),
+            WatchQuery.of("default/payments"),
             new WatchListenerAdapter(new WatchListener() {}, new ListenerNotifier(Runnable::run, Runnable::run)),
             new WatchDependencies(
                     scheduler,

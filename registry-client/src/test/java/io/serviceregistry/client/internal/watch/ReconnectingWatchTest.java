@@ -376,7 +376,7 @@ class ReconnectingWatchTest {
 
     private ReconnectingWatch watch(boolean allowStale) {
         return new ReconnectingWatch(
-                WatchQuery.of("payments").withFilter(InstanceFilter.ALL),
+                WatchQuery.of("default/payments").withFilter(InstanceFilter.ALL),
                 ClusterChoice.DEFAULT,
                 new WatchListenerAdapter(listener, new ListenerNotifier(Runnable::run, Runnable::run)),
                 this::dependencies,

@@ -190,7 +190,7 @@ class SharedWatchStreamsTest {
     }
 
     private final class RecordingReader implements WatchStreams.Reader {
-        private final WatchResponseAssembler state = new WatchResponseAssembler(header -> false);
+        private final WatchResponseAssembler state = new WatchResponseAssembler(header -> false, false);
         private final List<WatchResponse> responses = new ArrayList<>();
         private final WatchStreams.Stream stream;
         private int broken;

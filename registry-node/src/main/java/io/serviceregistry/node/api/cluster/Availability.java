@@ -6,9 +6,5 @@ public enum Availability {
     READY,
     /** The node lacks only a leader. It stays in load balancers, because an ordinary election must not remove all nodes at once. */
     ELECTING,
-    NOT_READY;
-
-    public static Availability of(boolean ready) {
-        return ready ? READY : NOT_READY;
-    }
+    NOT_READY
 }

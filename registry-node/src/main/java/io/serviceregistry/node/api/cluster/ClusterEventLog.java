@@ -2,10 +2,12 @@ package io.serviceregistry.node.api.cluster;
 
 import io.serviceregistry.node.api.cluster.ClusterEvent.Kind;
 import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -49,13 +51,13 @@ public final class ClusterEventLog {
         private long firstFailureRegistryMillis;
     }
 
-    private final Supplier<NodeStatusReport> self;
+    private final Supplier<StatusResponse> self;
     private final Supplier<? extends Collection<String>> others;
     private final Predicate<String> inContact;
     private final PeerStatusSource statuses;
     private final Clock clock;
 
-    private final List<ClusterEvent> events = new ArrayList<>();
+    private final Deque<ClusterEvent> events = new ArrayDeque<>();
     private final Map<String, PeerState> peers = new HashMap<>();
     private Set<String> held = Set.of();
     private String leaderId = "";
@@ -69,7 +71,7 @@ public final class ClusterEventLog {
      * @param inContact tests whether Raft has recently received a message from a member
      */
     public ClusterEventLog(
-            Supplier<NodeStatusReport> self,
+            Supplier<StatusResponse> self,
             Supplier<? extends Collection<String>> others,
             Predicate<String> inContact,
             PeerStatusSource statuses,
@@ -83,12 +85,12 @@ public final class ClusterEventLog {
 
     /** Polls the cluster and records any changes. Must be called once a second. */
     public void tick() {
-        NodeStatusReport now = self.get();
+        StatusResponse now = self.get();
         List<String> members = List.copyOf(others.get());
         synchronized (this) {
             if (!started) {
                 started = true;
-                addEvent(Kind.NODE_STARTED, now.nodeId(), 0, "", now);
+                addEvent(Kind.NODE_STARTED, now.getHeader().getNodeId(), 0, "", now);
             }
             checkLeader(now);
             checkSelfPreservation(now);
@@ -128,7 +130,7 @@ public final class ClusterEventLog {
         return peer != null && peer.known && peer.failedPolls == 0;
     }
 
-    /** Returns the recorded events, newest first. */
+    /** Returns the recorded events, newest first, also within one millisecond. */
     public synchronized List<ClusterEvent> events() {
         return events.stream()
                 .sorted(Comparator.comparingLong(ClusterEvent::wallMillis).reversed())
@@ -155,17 +157,18 @@ public final class ClusterEventLog {
         return clock.wallMillis();
     }
 
-    private void checkLeader(NodeStatusReport now) {
-        if (now.leaderId().isEmpty()) {
+    private void checkLeader(StatusResponse now) {
+        String current = now.getHeader().getLeaderId();
+        if (current.isEmpty()) {
             if (!leaderId.isEmpty()) {
                 addEvent(Kind.LEADER_LOST, leaderId, leaderTerm, "", now);
             }
             leaderId = "";
-        } else if (now.ready() && !(now.leaderId().equals(leaderId) && now.term() == leaderTerm)) {
+        } else if (now.getReady() && !(current.equals(leaderId) && now.getTerm() == leaderTerm)) {
             // Recorded only once this node is ready, because its registry time may be stale until then.
-            addEvent(Kind.LEADER_ELECTED, now.leaderId(), now.term(), "", now);
-            leaderId = now.leaderId();
-            leaderTerm = now.term();
+            addEvent(Kind.LEADER_ELECTED, current, now.getTerm(), "", now);
+            leaderId = current;
+            leaderTerm = now.getTerm();
         }
     }
 
@@ -173,11 +176,11 @@ public final class ClusterEventLog {
      * Records services that enter or leave self-preservation. Skipped if this node is not ready, because it may be replaying old log
      * entries, or if the list of services may be truncated.
      */
-    private void checkSelfPreservation(NodeStatusReport now) {
-        if (!now.ready() || now.heldServices().size() >= NodeStatusReport.MAX_HELD) {
+    private void checkSelfPreservation(StatusResponse now) {
+        if (!now.getReady() || now.getHeldServicesCount() >= NodeStatusProvider.MAX_HELD) {
             return;
         }
-        Set<String> present = new HashSet<>(now.heldServices());
+        Set<String> present = new HashSet<>(now.getHeldServicesList());
         present.stream()
                 .filter(service -> !held.contains(service))
                 .sorted()
@@ -201,7 +204,7 @@ public final class ClusterEventLog {
             peer.polling = true;
         }
         long polledAtMillis = clock.wallMillis();
-        long registryTimeMillis = self.get().state().timeMillis();
+        long registryTimeMillis = self.get().getHeader().getRegistryTimeMillis();
         var unused = statuses.statusOf(nodeId, POLL_TIMEOUT).whenComplete((status, failure) -> {
             if (failure == null) {
                 onResponse(nodeId, peer, status);
@@ -211,24 +214,25 @@ public final class ClusterEventLog {
         });
     }
 
-    private synchronized void onResponse(String nodeId, PeerState peer, NodeStatusReport status) {
+    private synchronized void onResponse(String nodeId, PeerState peer, StatusResponse status) {
         peer.polling = false;
         boolean restarted = peer.stopped
-                ? status.uptimeMillis() < TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - peer.stoppedAtNanos)
-                : peer.known && status.uptimeMillis() < peer.uptimeMillis;
+                ? status.getUptimeMillis() < TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - peer.stoppedAtNanos)
+                : peer.known && status.getUptimeMillis() < peer.uptimeMillis;
         if (restarted) {
             peer.stopped = false;
             addEvent(Kind.NODE_STARTED, nodeId, 0, "", self.get());
         } else if (peer.lost) {
             addEvent(Kind.NODE_BACK, nodeId, 0, "", self.get());
         }
-        peer.absence.onResponse(!peer.stopped && !status.leaderId().isEmpty());
+        peer.absence.onResponse(
+                !peer.stopped && !status.getHeader().getLeaderId().isEmpty());
         peer.known = true;
         peer.lost = false;
         peer.failedPolls = 0;
-        peer.ready = status.ready();
+        peer.ready = status.getReady();
         peer.ticksUntilPoll = peer.ready ? TICKS_IN_CONTACT : 0;
-        peer.uptimeMillis = status.uptimeMillis();
+        peer.uptimeMillis = status.getUptimeMillis();
     }
 
     private synchronized void onFailure(
@@ -249,15 +253,15 @@ public final class ClusterEventLog {
         }
     }
 
-    private void addEvent(Kind kind, String nodeId, long term, String service, NodeStatusReport now) {
+    private void addEvent(Kind kind, String nodeId, long term, String service, StatusResponse now) {
         append(new ClusterEvent(
-                kind, nodeId, term, service, clock.wallMillis(), now.state().timeMillis(), null));
+                kind, nodeId, term, service, clock.wallMillis(), now.getHeader().getRegistryTimeMillis(), null));
     }
 
     private void append(ClusterEvent event) {
         if (events.size() == MAX_EVENTS) {
-            events.remove(0);
+            events.removeLast();
         }
-        events.add(event);
+        events.addFirst(event);
     }
 }

@@ -1,6 +1,5 @@
 package io.serviceregistry.node.api.cluster;
 
-import io.serviceregistry.node.api.error.NoSuchMemberException;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.replication.MembershipRejectedException;
 import java.util.Optional;
@@ -27,8 +26,7 @@ public interface ClusterMembershipControl {
     /**
      * Removes a member from the cluster.
      *
-     * @return a future that completes once the node is no longer a voter, or fails like {@link #add} or with a
-     *     {@link NoSuchMemberException}
+     * @return a future that completes once the node is no longer a voter, or fails like {@link #add} or with {@code MEMBER_NOT_FOUND}
      */
     CompletableFuture<Void> remove(String nodeId);
 

@@ -2,6 +2,7 @@ package io.serviceregistry.node.api.cluster;
 
 import io.serviceregistry.node.consistency.DigestMismatch;
 import io.serviceregistry.node.core.access.Permissions;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.net.limits.ClientShedding;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
@@ -33,6 +34,9 @@ public final class ReadinessPolicy implements NodeReadiness {
 
         /** Returns true while a restored cluster has not advanced its revisions. */
         boolean isRestoring();
+
+        /** Returns the feature level of this node's state. */
+        int featureLevel();
 
         /** Returns how this node's state differs from that of the majority, or empty if no difference is known. */
         Optional<DigestMismatch> divergence();
@@ -120,6 +124,10 @@ public final class ReadinessPolicy implements NodeReadiness {
         if (!hasCaughtUp()) {
             return Optional.of("the node has not caught up with a majority since it started" + detail());
         }
+        if (node.featureLevel() < FeatureLevel.OLDEST_SERVED) {
+            return Optional.of("the cluster has not risen to feature level " + FeatureLevel.OLDEST_SERVED
+                    + " yet (if its leader runs an older version, upgrade all voters)");
+        }
         return node.isRestoring()
                 ? Optional.of("the restored cluster has not advanced its revisions yet")
                 : Optional.empty();
@@ -127,8 +135,7 @@ public final class ReadinessPolicy implements NodeReadiness {
 
     @Override
     public Optional<String> divergence() {
-        return node.divergence()
-                .map(found -> ConsistencyCheckStatus.Divergence.of(found).toString());
+        return node.divergence().map(DigestMismatch::describe);
     }
 
     /** Decides whether clients should use this node. Unless {@link #notReadyReason} has a reason, it accepts their requests anyway. */

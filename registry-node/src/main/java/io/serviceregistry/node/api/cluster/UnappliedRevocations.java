@@ -1,13 +1,14 @@
 package io.serviceregistry.node.api.cluster;
 
 import io.serviceregistry.node.core.access.Grant;
+import io.serviceregistry.node.core.access.GrantCommand;
+import io.serviceregistry.node.core.access.NamespaceGrants;
 import io.serviceregistry.node.core.access.Permissions;
-import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
-import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.state.DeleteNamespace;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -17,6 +18,7 @@ import java.util.Set;
  */
 final class UnappliedRevocations {
     private final Set<String> changedGrants = new HashSet<>();
+    private final Set<NamespaceGrants> deletedNamespaces = new HashSet<>();
     private boolean enablesEnforcement;
     private long timeMillis;
 
@@ -24,10 +26,10 @@ final class UnappliedRevocations {
         timeMillis = Math.max(timeMillis, entry.timeMillis());
         for (LoggedCommand logged : entry.commands()) {
             Command command = logged.command();
-            if (command instanceof RevokeGrant revoke) {
-                changedGrants.add(revoke.principal());
-            } else if (command instanceof SetGrant replace) {
-                changedGrants.add(replace.principal()); // the new rules may allow less
+            if (command instanceof GrantCommand change) {
+                changedGrants.add(change.principal()); // new rules may allow less, and a rotation may revoke a secret
+            } else if (command instanceof DeleteNamespace deletion) {
+                deletedNamespaces.add(new NamespaceGrants(deletion.namespace()));
             } else if (command instanceof SetClosed mode) {
                 enablesEnforcement |= mode.enforced();
             }
@@ -42,6 +44,7 @@ final class UnappliedRevocations {
 
     private boolean affect(Grant grant) {
         return changedGrants.contains(grant.principal())
-                || (grant.expiresAtMillis() != Grant.NEVER && grant.expiresAtMillis() <= timeMillis);
+                || grant.isDueAt(timeMillis)
+                || deletedNamespaces.stream().anyMatch(deleted -> deleted.changes(grant));
     }
 }

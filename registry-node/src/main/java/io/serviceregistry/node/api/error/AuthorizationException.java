@@ -1,37 +1,26 @@
 package io.serviceregistry.node.api.error;
 
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.auth.TokenFormat;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.error.ApiException;
+import java.util.Map;
 
 /** Thrown if a caller is not authenticated or lacks a permission. The request had no effect. */
-public final class AuthorizationException extends RuntimeException {
+public final class AuthorizationException extends ApiException {
     private static final long serialVersionUID = 1L;
 
-    /** The cause of a denial, named as in the public API schema. */
-    public enum Reason {
-        UNAUTHENTICATED,
-        PERMISSION_DENIED,
-        PERMISSION_CHANGED
+    private AuthorizationException(ErrorCode code, String message, CallerIdentity caller, String missing) {
+        this(code, message, Map.of("caller", caller.abbreviated(), "missing", missing));
     }
 
-    private final Reason reason;
-    private final String caller;
-    private final String missing;
-
-    private AuthorizationException(Reason reason, String message, CallerIdentity caller, String missing) {
-        this(reason, message, caller.abbreviated(), missing);
-    }
-
-    private AuthorizationException(Reason reason, String message, String caller, String missing) {
-        super(message, null, false, false);
-        this.reason = reason;
-        this.caller = caller;
-        this.missing = missing;
+    private AuthorizationException(ErrorCode code, String message, Map<String, String> metadata) {
+        super(code, message, metadata);
     }
 
     public static AuthorizationException unauthenticated(CallerIdentity caller, String why) {
-        return new AuthorizationException(Reason.UNAUTHENTICATED, why, caller, "a valid token");
+        return new AuthorizationException(ErrorCode.UNAUTHENTICATED, why, caller, "a valid token");
     }
 
     /** Returns the error for an invalid token. The message does not reveal whether a token with that name exists. */
@@ -47,18 +36,18 @@ public final class AuthorizationException extends RuntimeException {
     public static AuthorizationException missingPermission(CallerIdentity caller, String missing) {
         return caller.isAnonymous()
                 ? new AuthorizationException(
-                        Reason.UNAUTHENTICATED,
+                        ErrorCode.UNAUTHENTICATED,
                         "the call has no token and no certificate with one spiffe URI, and anonymous lacks " + missing,
                         caller,
                         missing)
                 : new AuthorizationException(
-                        Reason.PERMISSION_DENIED, caller.describe() + " lacks " + missing, caller, missing);
+                        ErrorCode.PERMISSION_DENIED, caller.describe() + " lacks " + missing, caller, missing);
     }
 
     /** Returns the error for a caller with a valid JWT, but without any grant, which usually means that the wrong claim is configured. */
     public static AuthorizationException noGrant(CallerIdentity caller, String missing, String claim) {
         return new AuthorizationException(
-                Reason.PERMISSION_DENIED,
+                ErrorCode.PERMISSION_DENIED,
                 caller.describe() + " lacks " + missing + "; no grant matches a name in the " + claim,
                 caller,
                 missing);
@@ -66,7 +55,7 @@ public final class AuthorizationException extends RuntimeException {
 
     public static AuthorizationException permissionsChanged(CallerIdentity caller) {
         return new AuthorizationException(
-                Reason.PERMISSION_CHANGED,
+                ErrorCode.PERMISSION_CHANGED,
                 "the permissions of " + caller.describe() + " have changed or expired",
                 caller,
                 "");
@@ -74,23 +63,12 @@ public final class AuthorizationException extends RuntimeException {
 
     /** Returns this error with the reason for a permission that the caller may not expect to need, and with the rule that grants it. */
     public AuthorizationException explained(String why, RequiredPermission need) {
-        return new AuthorizationException(
-                reason,
-                getMessage() + ": " + why + "; add the rule " + need.asRule()
-                        + " beside the existing ones, which 'grant set' must repeat",
-                caller,
-                missing);
+        return because(
+                why + "; add the rule " + need.asRule() + " beside the existing ones, which 'grant set' must repeat");
     }
 
-    public Reason reason() {
-        return reason;
-    }
-
-    public String caller() {
-        return caller;
-    }
-
-    public String missing() {
-        return missing;
+    /** Returns this error with a reason at the end of its message. */
+    public AuthorizationException because(String why) {
+        return new AuthorizationException(code(), getMessage() + ": " + why, metadata());
     }
 }

@@ -1,9 +1,12 @@
 package io.serviceregistry.node.api.error;
 
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.error.ApiException;
+import java.util.Map;
 
 /** Thrown if a request field is invalid. Nothing was proposed to the Raft log, and a retry will not help. */
-public final class FieldValidationException extends RuntimeException {
+public final class FieldValidationException extends ApiException {
     private static final long serialVersionUID = 1L;
 
     /** Maximum number of characters of an invalid value that the error repeats, which is enough to recognize it. */
@@ -30,11 +33,10 @@ public final class FieldValidationException extends RuntimeException {
 
     private FieldValidationException(String field, String value, String displayValue, String rule) {
         super(
+                ErrorCode.INVALID_FIELD,
                 MessageEscaper.escapeMessage(truncate(field, MAX_FIELD_LENGTH)) + ": " + displayValue + " (expected: "
                         + rule + ')',
-                null,
-                false,
-                false);
+                Map.of("field", truncate(field, MAX_FIELD_LENGTH), "value", value, "rule", rule));
         this.field = truncate(field, MAX_FIELD_LENGTH);
         this.value = value;
         this.displayValue = displayValue;

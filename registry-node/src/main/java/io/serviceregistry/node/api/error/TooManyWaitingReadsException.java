@@ -1,18 +1,13 @@
 package io.serviceregistry.node.api.error;
 
+import io.serviceregistry.internal.ErrorCode;
+import io.serviceregistry.node.error.ApiException;
+
 /** Thrown if the limit of reads waiting on this node is reached. A later retry may succeed. */
-public final class TooManyWaitingReadsException extends RuntimeException {
+public final class TooManyWaitingReadsException extends ApiException {
     private static final long serialVersionUID = 1L;
 
-    private final int limit;
-
     public TooManyWaitingReadsException(int limit) {
-        super("too many reads are waiting on this node (limit: " + limit + ')', null, false, false);
-        this.limit = limit;
-    }
-
-    /** Returns the maximum number of waiting reads. */
-    public int limit() {
-        return limit;
+        super(ErrorCode.OVERLOADED, "too many reads are waiting on this node (limit: " + limit + ')', limit);
     }
 }

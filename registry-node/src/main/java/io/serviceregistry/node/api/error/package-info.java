@@ -1,4 +1,4 @@
-/** The exceptions of API operations, which protocol servers map to error responses. */
+/** The errors of API operations that code of the node catches by type. All others are plain {@code ApiException}s. */
 @NullMarked
 package io.serviceregistry.node.api.error;
 

@@ -296,7 +296,7 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
             if (message instanceof Synced synced) {
                 healthyAtLeast = request.failover()
                         .map(query ->
-                                query.count(epoch.remoteName(), synced.view()).all())
+                                query.count(epoch.remoteName(), synced.view()).healthy())
                         .orElse(0);
                 return complete(message, synced.view().image().revision());
             }

@@ -95,6 +95,10 @@ final class FederatedWatchOperations {
                     filter.services().isEmpty() ? "none" : filter.services().size() + " names",
                     "exactly one, because failover is decided for each service");
         }
+        if (!filter.namesServices()) {
+            throw new FieldValidationException(
+                    "namespace", filter.namespace(), "one namespace, because failover is decided for each service");
+        }
         FailoverQuery failover = FailoverQuery.of(
                 new ServiceKey(filter.namespace(), filter.services().first()),
                 SelectorParser.parse("selector", query.selector()),
@@ -118,7 +122,7 @@ final class FederatedWatchOperations {
         AuthorizedReadView chosen = query.choose(
                 new FailoverCandidates(targets.stream().map(WatchTarget::from).toList(), mirrors.maxLocalAgeMillis()));
         String remote = chosen.origin().remoteName();
-        int healthy = query.count(remote, chosen.view()).all();
+        int healthy = query.count(remote, chosen.view()).healthy();
         chosen.requireKnown(() -> healthy > 0);
         CatalogEpoch epoch = targets.stream()
                 .map(WatchTarget::epoch)

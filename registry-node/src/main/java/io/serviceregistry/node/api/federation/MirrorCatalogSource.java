@@ -171,8 +171,9 @@ final class MirrorCatalogSource implements CatalogReadSource {
     }
 
     @Override
-    public void onAvailabilityChange(Runnable listener) {
+    public Runnable onAvailabilityChange(Runnable listener) {
         listeners.add(listener);
+        return () -> listeners.remove(listener);
     }
 
     NamespaceMirror mirror() {

@@ -47,5 +47,7 @@ record UnknownCatalogSource(AuthorizedCatalogReader reads, ClusterNotMirroredExc
     }
 
     @Override
-    public void onAvailabilityChange(Runnable listener) {}
+    public Runnable onAvailabilityChange(Runnable listener) {
+        return () -> {};
+    }
 }

@@ -27,25 +27,18 @@ public record LostInstance(ChangeHistoryRecord change, boolean removed, boolean 
     /** These namespaces store the nodes of the Consul API, which belong to no service. */
     private static final String CONSUL_NODE_NAMESPACE_PREFIX = "_consul.";
 
-    /** Returns the lost instances, newest first. Reads the whole change history, so it must not run on an event loop. */
+    /** Returns the lost instances, newest first. Must not run on an event loop. */
     public static List<LostInstance> listIn(CatalogView view, long wallMillis) {
         long sinceMillis = wallMillis - WINDOW.toMillis();
         Map<ServiceKey, ServiceLosses> services = new HashMap<>();
-        for (ChangeHistoryRecord change : view.image().history().values()) {
+        HistoryIndex history = HistoryIndex.of(view);
+        for (ChangeHistoryRecord change : history.losses()) {
             ServiceKey service = change.key().service();
             if (change.wallMillis() > sinceMillis && isLoss(change)) {
                 services.computeIfAbsent(service, key -> new ServiceLosses(sinceMillis));
             }
         }
-        if (services.isEmpty()) {
-            return List.of();
-        }
-        for (ChangeHistoryRecord change : view.image().history().values()) {
-            ServiceLosses losses = services.get(change.key().service());
-            if (losses != null) {
-                losses.add(change);
-            }
-        }
+        services.forEach((service, losses) -> history.changesOf(service).forEach(losses::add));
         return services.values().stream()
                 .flatMap(losses -> losses.unreplaced().stream())
                 .sorted(Comparator.comparingLong(ChangeHistoryRecord::number).reversed())
@@ -74,7 +67,7 @@ public record LostInstance(ChangeHistoryRecord change, boolean removed, boolean 
         return change.wallMillis();
     }
 
-    /** Returns true if the lease expired, and false if a critical check removed the instance. */
+    /** Returns true if the lease expired, and false if the instance crashed or a critical check removed it. */
     public boolean leaseExpired() {
         return change.trace().leaseExpired();
     }

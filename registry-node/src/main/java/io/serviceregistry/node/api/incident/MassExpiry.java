@@ -49,11 +49,11 @@ public record MassExpiry(
         }
     }
 
-    /** Returns the mass expiries among the matching changes, newest first. Reads the whole history, so it must not run on an event loop. */
+    /** Returns the mass expiries among the matching changes, newest first. Must not run on an event loop. */
     public static List<MassExpiry> listIn(CatalogView view, Predicate<ChangeHistoryRecord> matches) {
         int minLeases = Math.max(2, view.image().scalars().settings().massExpiryMinLeases());
-        List<ChangeHistoryRecord> expiries = view.image().history().values().stream()
-                .filter(change -> change.trace().lost() && change.trace().leaseExpired())
+        List<ChangeHistoryRecord> expiries = HistoryIndex.of(view).losses().stream()
+                .filter(change -> change.trace().leaseExpired())
                 .filter(matches)
                 .toList();
         return ExpiryGrouper.group(expiries, minLeases).stream()

@@ -14,6 +14,7 @@ import io.serviceregistry.node.auth.AuditLog;
 import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.auth.AuthenticationResult;
 import io.serviceregistry.node.auth.JwtCaller;
+import io.serviceregistry.node.auth.RateLimitExceededException;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.permission.CallerIdentity;
@@ -24,6 +25,7 @@ import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.read.ReadBarrier;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -44,6 +46,9 @@ public final class AdmissionControl {
 
     /** Maximum number of locally denied requests that wait for confirmation by the leader. Each may retain a command. */
     static final int MAX_PENDING_DENIALS = 2_000;
+
+    /** Stands for every caller whose credentials are invalid, because it can claim any name. */
+    private static final String INVALID_CREDENTIALS = "invalid credentials";
 
     private final NodeReadiness readiness;
     private final AuthServices auth;
@@ -73,6 +78,30 @@ public final class AdmissionControl {
     /** Returns the number of requests from anonymous callers. */
     public long anonymousCalls() {
         return anonymousCalls.sum();
+    }
+
+    /** Returns the name under which a request is counted and logged. Authenticates the caller only if {@link #admit} has not named it. */
+    public String callerName(ApiCaller caller) {
+        String known = caller.credentials().callerName();
+        if (known != null) {
+            return known;
+        }
+        try {
+            AuthenticationResult proof = auth.authenticator().authenticate(caller.credentials(), caller.address());
+            nameCaller(new AdmittedRequest(caller, ApiRequestKind.LOOK, proof, List.of(), auth), views.current());
+        } catch (RateLimitExceededException tooManySignatures) {
+            return INVALID_CREDENTIALS;
+        }
+        return Objects.requireNonNullElse(caller.credentials().callerName(), INVALID_CREDENTIALS);
+    }
+
+    /** Names the caller, unless the view does not know its token, which the leader may yet confirm. */
+    private static void nameCaller(AdmittedRequest ticket, CatalogView view) {
+        if (ticket.findPermissions(view).isPresent()) {
+            ticket.caller().credentials().setCallerName(ticket.proof().callerName());
+        } else if (ticket.proof().credentialError().isPresent()) {
+            ticket.caller().credentials().setCallerName(INVALID_CREDENTIALS);
+        }
     }
 
     /** Rejects all further requests that need a ready node, because the node is shutting down. */
@@ -130,6 +159,7 @@ public final class AdmissionControl {
                 List.of(needs),
                 auth);
         CatalogView view = views.current();
+        nameCaller(ticket, view);
         if (!ticket.identity().isOperator()
                 && ticket.findPermissions(view).filter(readiness::mayBeRevoked).isPresent()) {
             throw new NotServingException(

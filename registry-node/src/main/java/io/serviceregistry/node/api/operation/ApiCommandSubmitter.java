@@ -18,11 +18,11 @@ import io.serviceregistry.node.core.command.ExceededLimit;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
-import io.serviceregistry.node.core.common.FeatureLevel;
-import io.serviceregistry.node.core.kernel.CompletedRequest;
+import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.lock.SessionCommand;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.core.state.DeleteNamespace;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.ViewPublisher;
@@ -106,19 +106,14 @@ public final class ApiCommandSubmitter {
         AdmittedRequest ticket = admitted.isMisdirected(views.current()) && isCompleted(request, views.current())
                 ? admitted.ignoringHomes()
                 : admitted;
-        int level = views.current().image().featureLevel();
+        int level = featureLevel();
         if (command.requiredLevel() > level) {
             // Checked before the command is logged, because a member that runs an older version would halt on it.
             throw new FeatureLevelRequiredException(command.requiredLevel(), level);
         }
         CompletableFuture<CommandResult> result = amend.apply(ticket)
-                .thenCompose(amended -> write(
-                        ticket,
-                        lane,
-                        request,
-                        amended,
-                        ticket.recordedIdentity(views.current()),
-                        views.current().image().featureLevel() >= FeatureLevel.ACCESS_CONTROL));
+                .thenCompose(
+                        amended -> write(ticket, lane, request, amended, ticket.recordedIdentity(views.current())));
         return admission
                 .audit(ticket, () -> AuditRecorder.describe(command))
                 .track(
@@ -126,40 +121,42 @@ public final class ApiCommandSubmitter {
                         done -> OptionalLong.of(done.position().revision()));
     }
 
-    private static RequiredPermission[] needs(Command command) {
+    static RequiredPermission[] needs(Command command) {
         List<RequiredPermission> needs = new ArrayList<>(command.additionalPermissions());
         needs.add(0, Objects.requireNonNull(command.requiredPermission()));
         return needs.toArray(RequiredPermission[]::new);
     }
 
-    /** Only apply knows the name of a session, so its permission is the likely cause if apply rejects an admitted command. */
+    /** Only apply knows the name of a session, or the grants of a namespace, so their permission is the likely cause if apply rejects an admitted command. */
     private static String describeNeeds(Command command) {
+        if (command instanceof DeleteNamespace) {
+            return RequiredPermission.MANAGE_GRANTS.toString();
+        }
         return command instanceof SessionCommand user && !user.sessionIds().isEmpty()
                 ? "LOCK on the name of session " + user.sessionIds().get(0)
                 : String.valueOf(command.requiredPermission());
+    }
+
+    int featureLevel() {
+        return views.current().image().featureLevel();
     }
 
     int pending() {
         return pending.get();
     }
 
-    /** Writes a command. {@code withCaller} is true if the feature level allows the caller's identity in the log entry. */
     private CompletableFuture<CommandResult> write(
             AdmittedRequest ticket,
             WritePriority lane,
             @Nullable RequestId request,
             Command command,
-            CallerIdentity caller,
-            boolean withCaller) {
-        CallerIdentity logged = views.current().image().featureLevel() >= FeatureLevel.RECORDED_USERS
-                ? caller
-                : caller.withUserAsName();
+            CallerIdentity caller) {
         Duration timeout = ticket.caller().timeout();
         long notAfterMillis = views.current().image().timeMillis()
                 + timeout.plus(NOT_AFTER_SLACK).toMillis();
         RequestId id = request != null ? request : requestIds.next();
-        CompletableFuture<CommandResult> written = writes.submit(
-                lane, new LoggedCommand(id, notAfterMillis, command, withCaller ? logged : null), timeout);
+        CompletableFuture<CommandResult> written =
+                writes.submit(lane, new LoggedCommand(id, notAfterMillis, command, caller), timeout);
         pending.incrementAndGet();
         written = written.whenComplete((result, failure) -> {
             pending.decrementAndGet();
@@ -180,9 +177,6 @@ public final class ApiCommandSubmitter {
             if (!rejected.reason().isAccessDenied()) {
                 return CompletableFuture.completedFuture(result);
             }
-            if (!withCaller && rejected.detail() == 0) {
-                return write(ticket, lane, request, command, caller, true); // the feature level was raised meanwhile
-            }
             if (caller.equals(ticket.identity())) {
                 throw denial(ticket, command, rejected);
             }
@@ -192,7 +186,7 @@ public final class ApiCommandSubmitter {
                 if (granted.equals(caller)) {
                     throw denial(ticket, command, rejected);
                 }
-                return write(ticket, lane, request, command, granted, true);
+                return write(ticket, lane, request, command, granted);
             });
         });
     }
@@ -233,10 +227,11 @@ public final class ApiCommandSubmitter {
 
     /** Returns true if a view has the outcome of an earlier attempt of the request. */
     static boolean isCompleted(@Nullable RequestId request, CatalogView view) {
-        return request != null
-                && view.image()
-                        .requests()
-                        .containsKey(new CompletedRequest.Key(request.clientId(), request.sequence()));
+        if (request == null) {
+            return false;
+        }
+        DeduplicationSession client = view.image().clients().get(request.clientId());
+        return client != null && client.outcomes().containsKey(request.sequence());
     }
 
     /** Converts a rejection by the state machine into a {@link CommandRejectedException}. */

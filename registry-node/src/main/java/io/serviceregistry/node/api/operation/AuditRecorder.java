@@ -6,6 +6,7 @@ import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
 import io.serviceregistry.node.api.error.WrongClusterException;
 import io.serviceregistry.node.auth.AuditLog;
 import io.serviceregistry.node.core.access.RevokeGrant;
+import io.serviceregistry.node.core.access.RotateToken;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
@@ -29,6 +30,8 @@ import io.serviceregistry.node.core.lock.OpenSession;
 import io.serviceregistry.node.core.lock.ReleaseLock;
 import io.serviceregistry.node.core.lock.ResumeLocks;
 import io.serviceregistry.node.core.quota.SetQuota;
+import io.serviceregistry.node.core.state.DeleteNamespace;
+import io.serviceregistry.node.error.ApiException;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.replication.NotProposedException;
@@ -71,14 +74,14 @@ record AuditRecorder(
     }
 
     private void logFailure(AuditLog auditLog, @Nullable Throwable failure) {
-        if (failure instanceof AuthorizationException denied) {
-            auditLog.addDenial(caller.get(), description.get(), denied.reason().name());
-        } else if (failure instanceof WrongClusterException) {
-            auditLog.addDenial(caller.get(), description.get(), "WRONG_CLUSTER");
-        } else if (failure instanceof NoQuorumException) {
-            auditLog.addDenial(caller.get(), description.get(), "NO_QUORUM");
-        } else if (failure instanceof TooManyWaitingReadsException) {
-            auditLog.addDenial(caller.get(), description.get(), "OVERLOADED");
+        if (failure instanceof AuthorizationException
+                || failure instanceof WrongClusterException
+                || failure instanceof NoQuorumException
+                || failure instanceof TooManyWaitingReadsException) {
+            auditLog.addDenial(
+                    caller.get(),
+                    description.get(),
+                    ((ApiException) failure).code().name());
         } else if (failure instanceof NotProposedException limited
                 && limited.reason() == NotProposedException.Reason.KEY_WRITE_RATE_LIMIT) {
             auditLog.addDenial(caller.get(), description.get(), limited.reason().name());
@@ -112,7 +115,7 @@ record AuditRecorder(
             return "report check " + report.name() + " of " + report.key() + " as " + report.status();
         }
         if (command instanceof DeregisterInstance deregister) {
-            return "deregister " + deregister.key();
+            return "deregister " + deregister.key() + (deregister.crashed() ? " as crashed" : "");
         }
         if (command instanceof SetOverride set) {
             return "override " + set.scope() + " as " + set.status()
@@ -139,6 +142,9 @@ record AuditRecorder(
             return "set the quota of " + quota.namespace() + " to " + quota.maxInstances() + " instances and "
                     + quota.maxBytes() + " bytes";
         }
+        if (command instanceof DeleteNamespace delete) {
+            return "delete namespace " + delete.namespace() + (delete.force() ? " with force" : "");
+        }
         if (command instanceof ExtendHold extend) {
             return "extend the hold of " + extend.service() + " for " + extend.minRemainingMillis() + " ms";
         }
@@ -146,9 +152,11 @@ record AuditRecorder(
             return "release the hold of " + release.service();
         }
         if (command instanceof SetGrant grant) {
-            Long millis = grant.expiresAfterMillis();
-            return "grant " + grant.principal() + ' ' + grant.rules()
-                    + (millis == null ? "" : millis == 0 ? " for ever" : " for " + millis + " ms");
+            return "grant " + grant.principal() + ' ' + grant.rules() + lifetime(grant.expiresAfterMillis());
+        }
+        if (command instanceof RotateToken rotate) {
+            return (rotate.tokenHash().isEmpty() ? "keep the secret of " : "rotate ") + rotate.principal()
+                    + lifetime(rotate.expiresAfterMillis()) + ", with an overlap of " + rotate.overlapMillis() + " ms";
         }
         if (command instanceof RevokeGrant revoke) {
             return "revoke " + revoke.principal();
@@ -187,5 +195,9 @@ record AuditRecorder(
                     .collect(Collectors.joining(", ", "write keys in " + transaction.namespace() + ": ", ""));
         }
         return command.getClass().getSimpleName();
+    }
+
+    private static String lifetime(@Nullable Long millis) {
+        return millis == null ? "" : millis == 0 ? " for ever" : " for " + millis + " ms";
     }
 }

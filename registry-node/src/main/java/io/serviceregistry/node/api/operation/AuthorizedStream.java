@@ -39,12 +39,10 @@ public final class AuthorizedStream implements AutoCloseable {
         if (!ticket.proof().stillValid().getAsBoolean()) {
             throw AuthorizationException.permissionsChanged(ticket.identity());
         }
+        Optional<Permissions> permissions = ticket.findPermissions(now.view());
+        permissions.ifPresent(valid -> ticket.recordUse());
         return new AuthorizedReadView(
-                now.view(),
-                now.ageMillis(),
-                ticket.findPermissions(now.view()).orElse(Permissions.NONE),
-                CatalogOrigin.LOCAL,
-                ticket);
+                now.view(), now.ageMillis(), permissions.orElse(Permissions.NONE), CatalogOrigin.LOCAL, ticket);
     }
 
     /** Returns the error with which the stream must be closed if the caller may no longer discover any service in the view. */

@@ -5,8 +5,6 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
-import io.serviceregistry.node.core.permission.AccessScope;
-import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.time.Clock;
 import java.util.OptionalLong;
@@ -35,8 +33,7 @@ public final class BackupOperations {
      */
     public CompletableFuture<AuthorizedReadView> state(ApiCaller caller, ReadConsistencyParameters read) {
         read.check("read");
-        AdmittedRequest ticket = admission.admitRead(
-                caller, ApiRequestKind.BACK_UP, read, RequiredPermission.of(AccessVerb.ADMIN, AccessScope.EVERYTHING));
+        AdmittedRequest ticket = admission.admitRead(caller, ApiRequestKind.BACK_UP, read, RequiredPermission.BACK_UP);
         return admission
                 .audit(ticket, () -> "back up")
                 .track(

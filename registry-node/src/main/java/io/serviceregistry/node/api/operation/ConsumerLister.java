@@ -6,6 +6,7 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.search.CallGraph;
 import io.serviceregistry.node.api.search.CallerResolver;
+import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
@@ -15,14 +16,17 @@ import io.serviceregistry.node.consumer.ConsumerTracker;
 import io.serviceregistry.node.consumer.ConsumerUsage;
 import io.serviceregistry.node.consumer.NodeConsumerReport;
 import io.serviceregistry.node.consumer.NodeConsumerReport.Coverage;
+import io.serviceregistry.node.consumer.RequestCounts;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.federation.RemoteCluster;
+import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -30,7 +34,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/** Lists the consumers of a service by merging the records of all nodes. Needs no quorum. Thread-safe and non-blocking. */
+/** Lists the consumers of a service, or the busiest callers, by merging the records of all nodes. Needs no quorum. Thread-safe and non-blocking. */
 public final class ConsumerLister {
     /** Maximum number of listings in progress. Each uses a stream of the connections that also carry forwarded writes. */
     static final int MAX_CONCURRENT = 32;
@@ -72,6 +76,9 @@ public final class ConsumerLister {
         }
     }
 
+    /** The callers with the most requests, and the report of each node. */
+    public record TopCallers(CatalogView view, RequestCounts counts, List<NodeConsumerReport> nodes) {}
+
     private final ClusterTopology cluster;
     private final String nodeId;
     private final AdmissionControl admission;
@@ -99,7 +106,7 @@ public final class ConsumerLister {
         int size = PageSize.of(pageSize);
         PageTokenCodec tokens = PageTokenCodec.ofConsumers(cluster.id(), key);
         ConsumerRange range = new ConsumerRange(key, pageToken.isEmpty() ? "" : tokens.decode(pageToken), size + 1);
-        return query(caller, key, () -> range, (ticket, reports) -> merge(key, reports, size, tokens));
+        return query(caller, AccessScope.of(key), () -> range, (ticket, reports) -> merge(key, reports, size, tokens));
     }
 
     /** Returns the services that call a service, and those that it calls. */
@@ -107,19 +114,37 @@ public final class ConsumerLister {
         ServiceKey key = InstanceValidator.service("", service);
         return query(
                 caller,
-                key,
+                AccessScope.of(key),
                 () -> ConsumerRange.ofCalls(key, new CallerResolver(admission.view()).ownAddresses(key)),
                 (ticket, reports) -> CallGraph.of(AuthorizedReadView.of(admission.view(), ticket), key, reports));
     }
 
+    /** Returns the callers with the most requests. A {@code maxRows} of 0 selects the default. */
+    public CompletableFuture<TopCallers> topCallers(ApiCaller caller, long maxRows) {
+        int rows = PageSize.of(FieldValidator.number("max_callers", maxRows, 0, RequestCounts.MAX_ROWS));
+        return query(caller, AccessScope.EVERYTHING, () -> ConsumerRange.REQUESTS, (ticket, reports) -> {
+            List<RequestCounts> counts = reports.stream()
+                    .map(NodeConsumerReport::requests)
+                    .filter(Objects::nonNull)
+                    .toList();
+            // A node of release 1.3.0 responds with an empty list of consumers.
+            List<NodeConsumerReport> nodes = reports.stream()
+                    .map(node -> node.requests() != null || node.coverage() == Coverage.UNREACHABLE
+                            ? node
+                            : NodeConsumerReport.missing(node.nodeId(), Coverage.UNSUPPORTED))
+                    .toList();
+            return new TopCallers(admission.view(), RequestCounts.sum(counts, rows), nodes);
+        });
+    }
+
     private <T> CompletableFuture<T> query(
             ApiCaller caller,
-            ServiceKey service,
+            AccessScope scope,
             Supplier<ConsumerRange> range,
             BiFunction<AdmittedRequest, List<NodeConsumerReport>, T> merge) {
         // The history also reveals the names and addresses of callers, so the same permission applies.
         AdmittedRequest ticket = admission
-                .admit(caller, ApiRequestKind.LOOK, RequiredPermission.toReadHistory(service))
+                .admit(caller, ApiRequestKind.LOOK, RequiredPermission.toReadHistory(scope))
                 .ignoringHomes();
         return admission.authorizeLocally(ticket).thenCompose(allowed -> {
             if (!slots.tryAcquire()) {

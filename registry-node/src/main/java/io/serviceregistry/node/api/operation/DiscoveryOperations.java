@@ -1,10 +1,8 @@
 package io.serviceregistry.node.api.operation;
 
-import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.api.error.InvalidPageTokenException;
-import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.api.validation.SelectorParser;
@@ -12,10 +10,11 @@ import io.serviceregistry.node.api.view.AliasPermissions;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CaseInsensitiveServiceFinder;
 import io.serviceregistry.node.api.view.CatalogReadSource;
-import io.serviceregistry.node.api.view.NoSuchInstanceException;
 import io.serviceregistry.node.api.view.StatusCountCache;
+import io.serviceregistry.node.api.view.TrafficGroup;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
@@ -23,26 +22,28 @@ import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.core.view.NamespaceSelector;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * API operations that look up services and instances. Thread-safe and non-blocking.
  *
- * <p>Every method either throws {@link FieldValidationException}, {@link InvalidPageTokenException} or {@link NotServingException}
- * immediately, or returns a future that completes as described in {@link ConsistentViewProvider}.
+ * <p>Every method either throws immediately, if the request or its page token is invalid or this node is not serving,
+ * or returns a future that completes as described in {@link ConsistentViewProvider}.
  */
 public final class DiscoveryOperations {
 
     /** Selects instances by their health. */
     public enum HealthFilter {
-        /** Healthy instances, plus expired ones if their service is in self-preservation. */
+        /** The instances that get calls. */
         HEALTHY,
-        /** Instances whose lease has not expired, plus expired ones if their service is in self-preservation. */
+        /** The healthy instances, and all others whose lease has not expired. */
         ALIVE,
         /** All instances, regardless of status. */
         ALL;
@@ -50,7 +51,7 @@ public final class DiscoveryOperations {
         boolean includes(InstanceView instance) {
             return switch (this) {
                 case HEALTHY -> instance.isOffered();
-                case ALIVE -> instance.preserved() || !instance.instance().expired();
+                case ALIVE -> !instance.instance().expired() || instance.isOffered();
                 case ALL -> true;
             };
         }
@@ -74,22 +75,33 @@ public final class DiscoveryOperations {
             AuthorizedReadView from, ServiceKey service, InstanceSelectionCriteria criteria, InstancePager paging) {}
 
     /**
-     * The view and criteria of a query for the instances of a namespace.
+     * The view and criteria of a query for the instances of a {@link NamespaceSelector}.
      *
-     * @param service restricts the query to one service, if present
+     * @param service restricts the query to the services of one name, if present
      */
     public record InstancesResult(
-            AuthorizedReadView from,
-            String namespace,
-            Optional<ServiceKey> service,
-            InstanceSelectionCriteria criteria) {
-        /** Returns the matching instances, sorted by service name and instance id. */
-        public Stream<InstanceView> instances() {
+            AuthorizedReadView from, String namespace, Optional<String> service, InstanceSelectionCriteria criteria) {
+        /** Returns the selected services that the caller may see, sorted. */
+        private Stream<Service> services() {
+            if (service.isPresent() && !NamespaceSelector.isAll(namespace)) {
+                return from.view().findService(new ServiceKey(namespace, service.get())).stream();
+            }
+            return from.services(namespace).stream()
+                    .filter(each ->
+                            service.isEmpty() || service.get().equals(each.key().service()));
+        }
+
+        /** Returns the instances that match the criteria and a further condition, sorted by key. */
+        public Stream<InstanceView> instances(Predicate<InstanceSpec> condition) {
             CatalogView view = from.view();
-            Stream<InstanceView> all = service.map(only -> view.instancesOf(only).stream())
-                    .orElseGet(() -> from.services(namespace, "", Integer.MAX_VALUE).stream()
-                            .flatMap(each -> view.views(each).stream()));
-            return all.filter(criteria::accepts);
+            Predicate<InstanceSpec> selected = condition.and(criteria.selector()::matches);
+            return services()
+                    .map(view::views)
+                    .map(all -> all.stream()
+                            .filter(each -> selected.test(each.instance().spec()))
+                            .toList())
+                    .flatMap(matching -> TrafficGroup.withStandby(matching).stream())
+                    .filter(criteria.filter()::includes);
         }
     }
 
@@ -144,21 +156,30 @@ public final class DiscoveryOperations {
         });
     }
 
-    /** Looks up the instances of a namespace, or of one of its services. */
+    /** Looks up the instances of a {@link NamespaceSelector}, or of its services of one name. */
     public CompletableFuture<InstancesResult> instances(ApiCaller caller, InstancesQuery query) {
-        String namespace = InstanceValidator.namespace("namespace", query.namespace());
-        Optional<ServiceKey> service =
-                query.service().map(name -> InstanceValidator.service("", new ServiceKey(namespace, name)));
+        String namespace = InstanceValidator.namespaceSelector("namespace", query.namespace());
+        Optional<String> service =
+                query.service().map(name -> FieldValidator.name("service", name, InstanceValidator.MAX_NAME_BYTES));
+        Optional<ServiceKey> only = service.filter(name -> !NamespaceSelector.isAll(namespace))
+                .map(name -> new ServiceKey(namespace, name));
         InstanceSelectionCriteria criteria =
                 InstanceSelectionCriteria.of(query.filter(), SelectorParser.parse("selector", query.selector()));
-        return view(caller, service.map(AccessScope::of).orElse(AccessScope.anyServiceIn(namespace)), query.read())
+        return view(caller, only.map(AccessScope::of).orElse(AccessScope.ofList(namespace)), query.read())
                 .thenApply(from -> {
-                    service.ifPresentOrElse(from::recordRead, () -> from.recordNamespaceRead(namespace));
-                    return new InstancesResult(from, namespace, service, criteria);
+                    InstancesResult result = new InstancesResult(from, namespace, service, criteria);
+                    if (service.isEmpty()) {
+                        from.recordNamespaceRead(namespace);
+                    } else {
+                        only.map(Stream::of)
+                                .orElseGet(() -> result.services().map(Service::key))
+                                .forEach(from::recordRead);
+                    }
+                    return result;
                 });
     }
 
-    /** Returns an instance regardless of its status. Fails with {@link NoSuchInstanceException} if it is not registered. */
+    /** Returns an instance regardless of its status. Fails with {@code INSTANCE_NOT_FOUND} if it is not registered. */
     public CompletableFuture<InstanceResult> instance(
             ApiCaller caller, InstanceKey instance, ReadConsistencyParameters read) {
         InstanceKey key = InstanceValidator.key("key", instance);
@@ -166,7 +187,9 @@ public final class DiscoveryOperations {
             // Records no consumer, because registrants read their own instances this way.
             Optional<InstanceView> found = from.view().find(key);
             from.requireKnown(found::isPresent);
-            return new InstanceResult(from, found.orElseThrow(() -> new NoSuchInstanceException(key, from)));
+            InstanceView view = found.orElseThrow(() -> from.instanceNotFound(key));
+            return new InstanceResult(
+                    from, view.besideLive(view.preserved() && from.view().hasLive(key.service(), any -> true)));
         });
     }
 
@@ -208,18 +231,18 @@ public final class DiscoveryOperations {
     }
 
     /**
-     * Returns a page of the services of a namespace, sorted by name.
+     * Returns a page of the services of a {@link NamespaceSelector}, sorted by namespace and name.
      *
      * @param pageSize 0 for the default
      * @param pageToken the token from the previous response; empty for the first page
      */
     public CompletableFuture<ServicesResult> services(
             ApiCaller caller, String namespace, long pageSize, String pageToken, ReadConsistencyParameters read) {
-        String checkedNamespace = InstanceValidator.namespace("namespace", namespace);
+        String checkedNamespace = InstanceValidator.namespaceSelector("namespace", namespace);
         int size = PageSize.of(pageSize);
         PageTokenCodec tokens = PageTokenCodec.ofServices(clusterId, checkedNamespace);
-        String after = pageToken.isEmpty() ? "" : tokens.decode(pageToken);
-        return view(caller, AccessScope.anyServiceIn(checkedNamespace), read)
+        ServiceKey after = pageToken.isEmpty() ? null : lastOfPage(checkedNamespace, tokens.decode(pageToken));
+        return view(caller, AccessScope.ofList(checkedNamespace), read)
                 .thenApply(from -> page(from, checkedNamespace, size, after, tokens));
     }
 
@@ -235,24 +258,34 @@ public final class DiscoveryOperations {
         return catalog.view(caller, read, RequiredPermission.of(AccessVerb.DISCOVER, scope));
     }
 
+    /** The token of a list of one namespace has only the name of the last service. */
+    private static ServiceKey lastOfPage(String namespace, String name) {
+        int slash = name.indexOf('/');
+        return new ServiceKey(slash < 0 ? namespace : name.substring(0, slash), name.substring(slash + 1));
+    }
+
     private ServicesResult page(
-            AuthorizedReadView from, String namespace, int size, String after, PageTokenCodec tokens) {
-        List<Service> found = from.services(namespace, after, size + 1);
+            AuthorizedReadView from, String namespace, int size, @Nullable ServiceKey after, PageTokenCodec tokens) {
+        List<Service> found = from.view().servicesAfter(namespace, after, size + 1, from.permissions()::canDiscover);
         from.requireKnown(() -> !found.isEmpty());
         boolean more = found.size() > size;
         List<Service> onPage = more ? found.subList(0, size) : found;
-        String token = more ? tokens.after(onPage.get(size - 1).key().service()) : "";
+        String token = "";
+        if (more) {
+            ServiceKey last = onPage.get(size - 1).key();
+            token = tokens.after(NamespaceSelector.isAll(namespace) ? last.toString() : last.service());
+        }
         return new ServicesResult(
                 from, onPage.stream().map(service -> summary(from, service)).toList(), token);
     }
 
     private ServiceSummary summary(AuthorizedReadView from, Service service) {
-        Map<EffectiveStatus, Integer> counts = statusCounts.of(from, service);
+        StatusCountCache.Counts counts = statusCounts.of(from, service);
         return new ServiceSummary(
                 service.key(),
-                counts,
+                counts.byStatus(),
                 service.instances().size(),
-                StatusCountCache.healthy(counts),
+                counts.healthy(),
                 from.view().isPreserved(service.key()),
                 service.modifiedRevision());
     }

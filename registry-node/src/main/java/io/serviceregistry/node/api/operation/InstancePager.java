@@ -1,11 +1,12 @@
 package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.api.error.InvalidPageTokenException;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.error.ApiException;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Selects one page of instances. A page starts after an instance id, not at an offset, so an instance that stays registered is neither
@@ -14,18 +15,20 @@ import java.util.List;
  * @param after the last instance id of the previous page; empty for the first page
  * @param limit the maximum number of instances; 0 for all remaining
  */
-public record InstancePager(PageTokenCodec tokens, String after, int limit) {
+public record InstancePager(Supplier<PageTokenCodec> tokens, String after, int limit) {
     /** The index range of a page ({@code to} is exclusive) and the token of the next page, which is empty on the last page. */
     public record Page(int from, int to, String nextToken) {}
 
-    /** Returns the pager for a query. Throws {@link FieldValidationException} or {@link InvalidPageTokenException} if the query is invalid. */
+    /** Returns the pager for a query. Throws {@link FieldValidationException} if the query is invalid, or {@link ApiException} if its page token is. */
     public static InstancePager forQuery(
             String clusterId, ServiceKey service, InstanceSelectionCriteria criteria, DiscoveryQuery query) {
-        PageTokenCodec tokens = PageTokenCodec.ofInstances(clusterId, service, criteria, query.selector());
+        // Most lookups have one page, and need no token.
+        Supplier<PageTokenCodec> tokens =
+                () -> PageTokenCodec.ofInstances(clusterId, service, criteria, query.selector());
         int limit =
                 (int) FieldValidator.number("limit", query.part().limit(), 0, InstanceSelectionCriteria.MAX_INSTANCES);
         String token = query.part().token();
-        return new InstancePager(tokens, token.isEmpty() ? "" : tokens.decode(token), limit);
+        return new InstancePager(tokens, token.isEmpty() ? "" : tokens.get().decode(token), limit);
     }
 
     /** Returns the requested page of a list of instances, which must be sorted by id. */
@@ -36,7 +39,7 @@ public record InstancePager(PageTokenCodec tokens, String after, int limit) {
             return new Page(from, from + left, "");
         }
         int to = from + limit;
-        return new Page(from, to, tokens.after(id(instances, to - 1)));
+        return new Page(from, to, tokens.get().after(id(instances, to - 1)));
     }
 
     private int firstAfter(List<InstanceView> instances) {

@@ -1,9 +1,8 @@
 package io.serviceregistry.node.api.operation;
 
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.api.error.CommandRejectedException;
-import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
-import io.serviceregistry.node.api.error.KeyValueDisabledException;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
@@ -12,11 +11,11 @@ import io.serviceregistry.node.api.validation.LockAndKeyValidator;
 import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.ResultPage;
+import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.ChangeTopic;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.kv.KeyOperation;
@@ -28,6 +27,8 @@ import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.error.ApiException;
 import io.serviceregistry.node.replication.WritePriority;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * API operations on the key-value store. They fail like those of {@link RegistrationOperations} and {@link DiscoveryOperations}, and throw
- * {@link KeyValueDisabledException} if the store is disabled. Thread-safe and non-blocking.
+ * {@link ApiException} with {@code KV_DISABLED} if the store is disabled. Thread-safe and non-blocking.
  */
 public final class KeyValueOperations {
     /** Maximum size of a page or of a batch of changes. Half of the 4 MB message limit of gRPC clients. */
@@ -56,8 +57,8 @@ public final class KeyValueOperations {
     /** Estimated size of the numeric fields of an entry in a response. */
     private static final int ENTRY_BYTES = 60;
 
-    /** The position of a write, and the revision of the store after it. */
-    public record Written(CommandPosition position, long revision) {}
+    /** The position of a write, the revision of the store after it, and whether it is known to have changed no key. */
+    public record Written(CommandPosition position, long revision, boolean unchanged) {}
 
     /** A key, if it exists, and the view from which it was read. */
     public record KeyResult(AuthorizedReadView from, Optional<KeyValue> entry) {}
@@ -98,7 +99,6 @@ public final class KeyValueOperations {
             }
         }
         KeyTransaction command = LockAndKeyValidator.transaction(namespace, operations);
-        requireReadableByAllNodes(operations);
         KeyOperation first = operations.get(0);
         boolean release = operations.size() == 1
                 && first.type() == KeyOperation.Type.RELEASE
@@ -113,7 +113,8 @@ public final class KeyValueOperations {
                         command)
                 .thenApply(result -> new Written(
                         result.position(),
-                        RegistrationOperations.updated(result).modifiedRevision()));
+                        RegistrationOperations.updated(result).modifiedRevision(),
+                        CommandOutcome.isUnchanged(result.outcome())));
     }
 
     /** Returns one key, after the wait if there is one. */
@@ -190,6 +191,11 @@ public final class KeyValueOperations {
         return reads.view(caller, toList(namespace), read, wait);
     }
 
+    /** Returns this node's state without authorizing anyone, to derive the conditions of a write from. */
+    public CatalogView localView() {
+        return reads.localView();
+    }
+
     /** Returns true if the caller of a view may read a key. */
     public static boolean mayRead(AuthorizedReadView from, QualifiedName key) {
         return from.permissions().allows(RequiredPermission.onName(AccessVerb.KV_READ, key));
@@ -220,7 +226,7 @@ public final class KeyValueOperations {
     }
 
     private static RequiredPermission toList(String namespace) {
-        return RequiredPermission.of(AccessVerb.KV_READ, AccessScope.anyServiceIn(namespace));
+        return RequiredPermission.of(AccessVerb.KV_READ, AccessScope.ofList(namespace));
     }
 
     private static KeyChanges changes(AuthorizedReadView from, QualifiedName prefix, long afterRevision) {
@@ -267,17 +273,6 @@ public final class KeyValueOperations {
         return entry != null && entry.sessionId() != 0 && entry.sessionId() == release.sessionId();
     }
 
-    /** Rejects the write of a long key while a member may run a version that could neither read nor delete it. */
-    private void requireReadableByAllNodes(List<KeyOperation> operations) {
-        int level = reads.localView().featureLevel();
-        if (level < FeatureLevel.LARGER_KEY_LIMITS
-                && operations.stream()
-                        .anyMatch(operation -> operation.key().getBytes(StandardCharsets.UTF_8).length
-                                > LockAndKeyValidator.MAX_NAME_BYTES)) {
-            throw new FeatureLevelRequiredException(FeatureLevel.LARGER_KEY_LIMITS, level);
-        }
-    }
-
     /**
      * Rejects a value that is too large to be proposed in the same way as apply rejects a smaller one that exceeds the limit. Authorizes the
      * caller first, because the error has the position of the log.
@@ -293,9 +288,10 @@ public final class KeyValueOperations {
         });
     }
 
-    private void requireEnabled() {
+    public void requireEnabled() {
         if (!enabled) {
-            throw new KeyValueDisabledException();
+            throw new ApiException(
+                    ErrorCode.KV_DISABLED, "the key-value store is disabled: set kv.enabled: true on every node");
         }
     }
 }

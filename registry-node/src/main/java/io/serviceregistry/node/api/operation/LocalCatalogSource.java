@@ -57,7 +57,8 @@ public final class LocalCatalogSource implements CatalogReadSource {
     }
 
     @Override
-    public void onAvailabilityChange(Runnable listener) {
+    public Runnable onAvailabilityChange(Runnable listener) {
         hub.addStateListener(listener);
+        return () -> hub.removeStateListener(listener);
     }
 }

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.error.CommandRejectedException;
+import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
@@ -35,6 +36,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -124,18 +126,31 @@ public final class LockOperations {
         return submit(caller, WritePriority.LEAVE, request, command).thenApply(CommandResult::position);
     }
 
+    /** The result of {@link #resume}. It is unchanged if locks were not suspended for any reason that the request names. */
+    public record Resumption(CommandPosition position, boolean unchanged) {}
+
     /** Lets a restored cluster grant locks early. */
-    public CompletableFuture<CommandPosition> resume(
+    public CompletableFuture<Resumption> resume(
             ApiCaller caller, @Nullable RequestId request, boolean skipWait, boolean skipRemotes, String reclaim) {
         String namespace = reclaim.isEmpty() ? "" : InstanceValidator.namespace("reclaim_namespace", reclaim);
-        return submissions
-                .submit(
-                        caller,
-                        ApiRequestKind.OVERRULE,
-                        WritePriority.LEAVE,
-                        request,
-                        new ResumeLocks(skipWait, skipRemotes, namespace))
-                .thenApply(CommandResult::position);
+        ResumeLocks command = new ResumeLocks(skipWait, skipRemotes, namespace);
+        Function<Boolean, CompletableFuture<Resumption>> submit = unchanged -> submissions
+                .submit(caller, ApiRequestKind.OVERRULE, WritePriority.LEAVE, request, command)
+                .thenApply(result -> new Resumption(result.position(), unchanged));
+        if (!skipWait && !skipRemotes && namespace.isEmpty()) {
+            return submit.apply(true);
+        }
+        return reads.view(caller, command.requiredPermission(), ReadConsistencyParameters.LINEARIZABLE, null)
+                .thenCompose(from -> {
+                    var fence = from.view().locks().fence();
+                    if (!namespace.isEmpty() && !fence.movedNamespaces().contains(namespace)) {
+                        throw new FieldValidationException(
+                                "reclaim_namespace", namespace, "a namespace that is suspended");
+                    }
+                    return submit.apply(namespace.isEmpty()
+                            && !(skipWait && fence.untilMillis() != 0)
+                            && !(skipRemotes && !fence.unconfirmedRemotes().isEmpty()));
+                });
     }
 
     /** Returns the holder of a lock. */
@@ -168,15 +183,15 @@ public final class LockOperations {
         return view(caller, prefix.namespace(), read, null).thenApply(from -> {
             LockImage locks = from.view().locks();
             Optional<LockClaim> first = after == null
-                    ? locks.findHolder(prefix).or(() -> locks.findHolderAfter(prefix))
-                    : locks.findHolderAfter(after);
+                    ? locks.findFirst(prefix).or(() -> locks.findFirstAfter(prefix))
+                    : locks.findFirstAfter(after);
             Stream<LockClaim> holders = Stream.iterate(
                             first,
                             Optional::isPresent,
-                            holder -> holder.flatMap(claim -> locks.findHolderAfter(claim.lock())))
+                            holder -> holder.flatMap(claim -> locks.findFirstAfter(claim.lock())))
                     .map(Optional::orElseThrow)
                     .takeWhile(claim -> claim.lock().startsWith(prefix))
-                    .filter(claim -> mayUse(from, claim.lock()));
+                    .filter(claim -> claim.isGranted() && mayUse(from, claim.lock()));
             return ResultPage.of(
                     from,
                     holders,
@@ -194,7 +209,9 @@ public final class LockOperations {
         PageTokenCodec tokens = PageTokenCodec.ofPrefix("sessions", clusterId, all);
         long after = pageToken.isEmpty() ? 0 : tokens.number(tokens.decode(pageToken));
         return view(caller, all.namespace(), read, null).thenApply(from -> {
-            Stream<LockSession> sessions = from.view().locks().sessions().tailMap(after, false).values().stream()
+            Stream<LockSession> sessions = from.view()
+                    .locks()
+                    .openSessionsAfter(after)
                     .filter(session -> session.spec().name().startsWith(all)
                             && mayUse(from, session.spec().name()));
             return ResultPage.of(
@@ -205,8 +222,7 @@ public final class LockOperations {
     /** Returns a view to a caller that may use any lock of a namespace. Results must be filtered with {@link #mayUse}. */
     public CompletableFuture<AuthorizedReadView> view(
             ApiCaller caller, String namespace, ReadConsistencyParameters read, BlockingReader.@Nullable Wait wait) {
-        return reads.view(
-                caller, RequiredPermission.of(AccessVerb.LOCK, AccessScope.anyServiceIn(namespace)), read, wait);
+        return reads.view(caller, RequiredPermission.of(AccessVerb.LOCK, AccessScope.ofList(namespace)), read, wait);
     }
 
     /** Returns true if a session exists in this node's state, which may be stale. For internal callers: checks no permission. */
@@ -227,7 +243,7 @@ public final class LockOperations {
 
     /** Returns the token of a session that has waited, or 0 if it does not hold the lock. Throws if the session has ended meanwhile. */
     private static long token(LockImage locks, AcquireLock command, CommandPosition position) {
-        if (!locks.sessions().containsKey(command.sessionId())) {
+        if (locks.findSession(command.lock().namespace(), command.sessionId()).isEmpty()) {
             throw new CommandRejectedException(position, RejectionReason.SESSION_NOT_FOUND, command.sessionId());
         }
         return locks.findHolder(command.lock())

@@ -1,138 +1,125 @@
 package io.serviceregistry.node.api.operation;
 
+import io.serviceregistry.node.api.message.RequestFields;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.ResultPage;
 import io.serviceregistry.node.api.view.StatusCountCache;
-import io.serviceregistry.node.api.view.UsageRanking;
 import io.serviceregistry.node.core.catalog.state.Service;
-import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.quota.Quota;
-import io.serviceregistry.node.core.quota.QuotaImage;
+import io.serviceregistry.node.core.state.NamespaceContents;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.core.view.NamespaceSelector;
+import io.serviceregistry.proto.v1.ListNamespacesRequest;
+import io.serviceregistry.proto.v1.ListNamespacesResponse;
+import io.serviceregistry.proto.v1.NamespaceSummary;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.pcollections.TreePMap;
 
-/** Lists the namespaces with their instance counts or their usage, with pagination. Thread-safe and non-blocking. */
+/** Lists the namespaces with their counts, with pagination. Thread-safe and non-blocking. */
 public final class NamespaceLister {
 
-    /**
-     * The service and instance counts of a namespace.
-     *
-     * @param impairedServices the number of services with an unhealthy instance
-     * @param heldServices the number of services in self-preservation
-     */
-    public record Summary(
-            String namespace, int services, int impairedServices, int heldServices, int total, int healthy) {}
-
-    /** A page of namespaces, sorted by name. {@code nextPageToken} is empty on the last page. */
-    public record Page(AuthorizedReadView from, List<Summary> namespaces, String nextPageToken) {}
-
-    /** A page of the namespaces that have data or a quota, sorted by name. {@code nextPageToken} is empty on the last page. */
-    public record UsagePage(
-            AuthorizedReadView from,
-            List<String> namespaces,
-            List<UsageRanking.User> largestServices,
-            String nextPageToken) {}
-
-    private static final int MAX_LARGEST_SERVICES = 10;
-
-    private final UsageRanking ranking = new UsageRanking();
+    private final StatusCountCache statusCounts = new StatusCountCache();
     private final String clusterId;
     private final AuthorizedCatalogReader reads;
-    private final StatusCountCache statusCounts = new StatusCountCache();
+    private final ResponseHeaderMapper headers;
 
-    public NamespaceLister(String clusterId, ConsistentViewProvider consistency, AdmissionControl admission) {
+    public NamespaceLister(String clusterId, AuthorizedCatalogReader reads, ResponseHeaderMapper headers) {
         this.clusterId = clusterId;
-        this.reads = new AuthorizedCatalogReader(consistency, admission);
+        this.reads = reads;
+        this.headers = headers;
     }
 
-    /**
-     * Returns a page of namespaces. Fails like the methods of {@link DiscoveryOperations}.
-     *
-     * @param pageSize 0 for the default
-     * @param pageToken the token from the previous response; empty for the first page
-     */
-    public CompletableFuture<Page> page(
-            ApiCaller caller, long pageSize, String pageToken, ReadConsistencyParameters read) {
-        int size = PageSize.of(pageSize);
+    /** Returns a page of namespaces, sorted by name. Fails like the methods of {@link DiscoveryOperations}. */
+    public CompletableFuture<Supplier<ListNamespacesResponse>> listNamespaces(
+            ApiCaller caller, ListNamespacesRequest request) {
+        var read = RequestFields.read(request.getRead());
+        int size = PageSize.ofField(request.getPageSize());
         PageTokenCodec tokens = PageTokenCodec.ofNamespaces(clusterId);
-        String after = pageToken.isEmpty() ? null : tokens.decode(pageToken);
+        String after = request.getPageToken().isEmpty() ? null : tokens.decode(request.getPageToken());
         return reads.view(caller, RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.ANY_SERVICE), read)
-                .thenApply(from -> page(from, size, after, tokens));
+                .thenApply(from -> {
+                    ResultPage<NamespaceSummary> page = page(from, size, after, tokens);
+                    return () -> ListNamespacesResponse.newBuilder()
+                            .setHeader(headers.of(from))
+                            .addAllNamespaces(page.items())
+                            .setNextPageToken(page.nextPageToken())
+                            .build();
+                });
     }
 
-    /** Returns a page of the namespaces whose usage the caller may see, with the parameters of {@link #page}. */
-    public CompletableFuture<UsagePage> usagePage(
-            ApiCaller caller, long pageSize, String pageToken, ReadConsistencyParameters read) {
-        int size = PageSize.of(pageSize);
-        PageTokenCodec tokens = PageTokenCodec.ofUsage(clusterId);
-        String after = pageToken.isEmpty() ? Quota.CLUSTER : tokens.decode(pageToken);
-        return reads.view(caller, RequiredPermission.ANY_GRANT, read).thenApply(from -> {
-            QuotaImage quotas = from.view().image().quotas();
-            List<String> found = Stream.of(
-                            quotas.usage().navigableKeySet(), quotas.quotas().navigableKeySet())
-                    .flatMap(names -> names.tailSet(after, false).stream()
-                            .filter(namespace -> from.permissions().canSeeUsage(namespace))
-                            .limit(size + 1L))
-                    .distinct()
-                    .sorted()
-                    .toList();
-            from.requireKnown(() -> !found.isEmpty());
-            List<UsageRanking.User> largest = ranking.largestServices(from.view(), Quota.CLUSTER, from.permissions())
-                    .limit(MAX_LARGEST_SERVICES)
-                    .toList();
-            return found.size() <= size
-                    ? new UsagePage(from, found, largest, "")
-                    : new UsagePage(from, found.subList(0, size), largest, tokens.after(found.get(size - 1)));
-        });
-    }
-
-    private Page page(AuthorizedReadView from, int size, @Nullable String after, PageTokenCodec tokens) {
-        TreePMap<ServiceKey, Service> all = from.view().image().services();
-        List<Summary> page = new ArrayList<>();
+    private ResultPage<NamespaceSummary> page(
+            AuthorizedReadView from, int size, @Nullable String after, PageTokenCodec tokens) {
+        List<NamespaceSummary> page = new ArrayList<>();
         String last = after;
-        ServiceKey next = after == null ? (all.isEmpty() ? null : all.firstKey()) : all.higherKey(endOf(after));
-        for (; next != null; next = all.higherKey(endOf(next.namespace()))) {
-            List<Service> visible = from.services(next.namespace(), "", Integer.MAX_VALUE);
-            if (visible.isEmpty()) {
+        Map<String, Long> sessions = from.view()
+                .locks()
+                .openSessionsAfter(0)
+                .collect(Collectors.groupingBy(session -> session.spec().name().namespace(), Collectors.counting()));
+        for (String next : namesAfter(from.view(), after == null ? Quota.CLUSTER : after)) {
+            List<Service> visible = from.services(next, "", Integer.MAX_VALUE);
+            boolean seesUsage = from.permissions().canSeeUsage(next);
+            if (visible.isEmpty() && !seesUsage) {
                 continue;
             }
             if (page.size() == size) {
-                return new Page(from, page, last == null ? "" : tokens.after(last));
+                return new ResultPage<>(from, page, last == null ? "" : tokens.after(last));
             }
-            last = next.namespace();
-            page.add(summary(from, last, visible));
+            last = next;
+            NamespaceSummary.Builder summary = summary(from, next, visible);
+            if (seesUsage) {
+                NamespaceContents contents = new NamespaceContents(from.view().image(), next);
+                summary.setKeys(contents.countKeys())
+                        .setSessions(sessions.getOrDefault(next, 0L).intValue())
+                        .setOverrides(contents.countOverrides())
+                        .setClosed(contents.isClosed());
+            }
+            page.add(summary.build());
         }
         from.requireKnown(() -> !page.isEmpty());
-        return new Page(from, page, "");
+        return new ResultPage<>(from, page, "");
     }
 
-    /** Returns a key that sorts after every service of a namespace, because DEL sorts after all characters allowed in names. */
-    private static ServiceKey endOf(String namespace) {
-        return new ServiceKey(namespace, "\u007F");
+    /** Returns the sorted namespaces that store anything or have a quota. An override on all namespaces belongs to none. */
+    private static List<String> namesAfter(CatalogView view, String after) {
+        return Stream.of(view.quotas().usage(), view.quotas().quotas())
+                .flatMap(names -> names.tailMap(after, false).keySet().stream())
+                .filter(name -> !NamespaceSelector.isAll(name))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
-    private Summary summary(AuthorizedReadView from, String namespace, List<Service> services) {
+    private NamespaceSummary.Builder summary(AuthorizedReadView from, String namespace, List<Service> services) {
         int impaired = 0;
         int held = 0;
         int total = 0;
         int healthy = 0;
         for (Service service : services) {
-            int healthyInService = StatusCountCache.healthy(statusCounts.of(from, service));
+            int healthyInService = statusCounts.of(from, service).healthy();
             int all = service.instances().size();
             impaired += healthyInService < all ? 1 : 0;
             held += from.view().isPreserved(service.key()) ? 1 : 0;
             total += all;
             healthy += healthyInService;
         }
-        return new Summary(namespace, services.size(), impaired, held, total, healthy);
+        return NamespaceSummary.newBuilder()
+                .setNamespace(namespace)
+                .setServices(services.size())
+                .setImpairedServices(impaired)
+                .setHeldServices(held)
+                .setTotal(total)
+                .setHealthy(healthy);
     }
 }

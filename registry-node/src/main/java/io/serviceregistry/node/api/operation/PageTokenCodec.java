@@ -1,15 +1,18 @@
 package io.serviceregistry.node.api.operation;
 
-import io.serviceregistry.node.api.error.InvalidPageTokenException;
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.api.incident.IncidentScope;
-import io.serviceregistry.node.api.request.RecentChangesQuery;
+import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.error.ApiException;
+import io.serviceregistry.proto.v1.ListChangesRequest;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -45,17 +48,18 @@ record PageTokenCodec(String list, String parameterNames) {
     }
 
     /** Returns the token codec for a query of recent changes. */
-    static PageTokenCodec ofChanges(String clusterId, long foundingId, RecentChangesQuery query) {
+    static PageTokenCodec ofChanges(
+            String clusterId, long foundingId, ListChangesRequest request, Set<ChangeReason> reasons) {
         String list = String.join(
                 "\n",
                 "changes",
                 clusterIdentity(clusterId, foundingId),
-                query.namespace(),
-                query.service(),
-                query.instanceId(),
-                new TreeSet<>(query.reasons()).toString(),
-                Long.toString(query.sinceMillis()),
-                Long.toString(query.untilMillis()));
+                request.getNamespace(),
+                request.getService(),
+                request.getInstanceId(),
+                new TreeSet<>(reasons).toString(),
+                Long.toString(request.getSinceMillis()),
+                Long.toString(request.getUntilMillis()));
         return new PageTokenCodec(list, "namespace, service, instance id, reasons and times");
     }
 
@@ -172,8 +176,15 @@ record PageTokenCodec(String list, String parameterNames) {
         return (int) index;
     }
 
-    private InvalidPageTokenException invalid() {
-        return new InvalidPageTokenException(parameterNames);
+    private ApiException invalid() {
+        return invalid(parameterNames);
+    }
+
+    /** Returns the error for a token that this registry did not issue, or issued for other values of the named parameters. */
+    static ApiException invalid(String parameterNames) {
+        return new ApiException(
+                ErrorCode.INVALID_PAGE_TOKEN,
+                "invalid page token: not issued by this registry for this " + parameterNames);
     }
 
     private byte[] checksum(String lastName) {

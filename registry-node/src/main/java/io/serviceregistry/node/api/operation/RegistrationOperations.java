@@ -53,6 +53,9 @@ public final class RegistrationOperations {
     /** The result of a successful instance update. */
     public record Updated(CommandPosition position, long modifiedRevision) {}
 
+    /** The result of a successful deregistration. */
+    public record Deregistered(CommandPosition position, boolean reasonRecorded) {}
+
     /**
      * The result of a renewal request. Every lease that is not listed was renewed.
      *
@@ -101,6 +104,18 @@ public final class RegistrationOperations {
     /** Registers an instance only if its current revision is {@code seenRevision}, where 0 means that it must not exist. */
     public CompletableFuture<CommandPosition> replace(ApiCaller caller, InstanceSpec.Builder draft, long seenRevision) {
         return submit(caller, null, replacement(validated(draft), seenRevision)).thenApply(CommandResult::position);
+    }
+
+    /** Like {@link #replace} for an existing instance, but leaves its lease and deadline unchanged unless its zone or addresses change. */
+    public CompletableFuture<CommandPosition> redefine(
+            ApiCaller caller, InstanceSpec.Builder draft, long seenRevision) {
+        return submit(caller, null, redefinition(validated(draft), seenRevision))
+                .thenApply(CommandResult::position);
+    }
+
+    /** Returns the command of {@link #redefine}. */
+    public static RegisterInstance redefinition(InstanceSpec spec, long seenRevision) {
+        return new RegisterInstance(spec, Condition.KEEP_LEASE, 0, seenRevision);
     }
 
     /** Returns the command of {@link #replace}. */
@@ -174,11 +189,17 @@ public final class RegistrationOperations {
     /** Removes an instance. Unless {@code leaseId} is 0, the instance must have that lease. */
     public CompletableFuture<CommandPosition> deregister(
             ApiCaller caller, @Nullable RequestId request, InstanceKey key, long leaseId) {
-        DeregisterInstance command = new DeregisterInstance(
-                InstanceValidator.key("key", key), InstanceValidator.leaseId("lease_id", leaseId));
+        return deregister(caller, request, new DeregisterInstance(key, leaseId)).thenApply(Deregistered::position);
+    }
+
+    /** Removes an instance. Drops the reason if the feature level is too low for it, because a dead instance must leave in any case. */
+    public CompletableFuture<Deregistered> deregister(
+            ApiCaller caller, @Nullable RequestId request, DeregisterInstance requested) {
+        DeregisterInstance valid = InstanceValidator.deregistration(requested);
+        DeregisterInstance command = valid.requiredLevel() <= submissions.featureLevel() ? valid : valid.asRequested();
         return submissions
                 .submit(caller, ApiRequestKind.REGISTER, WritePriority.LEAVE, request, command)
-                .thenApply(CommandResult::position);
+                .thenApply(result -> new Deregistered(result.position(), command.hasReason()));
     }
 
     /**

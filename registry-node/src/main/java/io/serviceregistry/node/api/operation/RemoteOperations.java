@@ -1,173 +1,124 @@
 package io.serviceregistry.node.api.operation;
 
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.api.error.ClusterNotMirroredException;
 import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.api.error.NamespaceInUseException;
-import io.serviceregistry.node.api.error.RemoteCheckFailedException;
+import io.serviceregistry.node.api.message.RequestFields;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
-import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.RemoteValidator;
-import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.cluster.PortType;
-import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.command.CommandPosition;
-import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.federation.FederationImage;
 import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.core.federation.RemoveRemote;
 import io.serviceregistry.node.core.federation.SetRemote;
-import io.serviceregistry.node.core.permission.AccessScope;
-import io.serviceregistry.node.core.permission.AccessVerb;
-import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.error.ApiException;
 import io.serviceregistry.node.mirror.HomeMove;
 import io.serviceregistry.node.mirror.LinkFailure;
-import io.serviceregistry.node.mirror.MirrorReport;
 import io.serviceregistry.node.replication.WritePriority;
+import io.serviceregistry.proto.v1.Remote;
+import io.serviceregistry.proto.v1.RemoveRemoteRequest;
+import io.serviceregistry.proto.v1.RemoveRemoteResponse;
+import io.serviceregistry.proto.v1.ResponseHeader;
+import io.serviceregistry.proto.v1.SetRemoteRequest;
+import io.serviceregistry.proto.v1.SetRemoteResponse;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** API operations that list and change the links to remote clusters. They fail like those of {@link RegistrationOperations}. Thread-safe and non-blocking. */
+/** API operations that change the links to remote clusters. They fail like those of {@link RegistrationOperations}. Thread-safe and non-blocking. */
 public final class RemoteOperations {
-    /** The settings of a remote and this node's mirrors of it, as far as the caller may see them. */
-    public record Link(RemoteCluster remote, List<MirrorReport> mirrors) {}
-
-    /**
-     * The links in failover order.
-     *
-     * @param withAddresses false if the caller may not see the addresses of remote nodes
-     * @param withDetails false if the caller may not see the CA, the server name and error messages
-     * @param visible tests whether the caller may see the name of a namespace
-     */
-    public record Listing(
-            AuthorizedReadView from,
-            List<Link> links,
-            boolean withAddresses,
-            boolean withDetails,
-            Predicate<String> visible) {}
-
     /** Checks a change against the current links, and returns the error if it must not be proposed. */
     private interface Precheck {
-        CompletableFuture<Optional<RemoteCheckFailedException>> run(FederationImage state, Duration timeout);
+        CompletableFuture<Optional<ApiException>> run(FederationImage state, Duration timeout);
     }
 
     private final ClusterTopology cluster;
     private final Map<String, String> localNames;
-    private final Supplier<List<MirrorReport>> mirrorStatus;
     private final RemoteLinkChecker checker;
-    private final AuthorizedCatalogReader reads;
+    private final AdmissionControl admission;
     private final ApiCommandSubmitter submissions;
+    private final ResponseHeaderMapper headers;
 
     /** Creates the operations. No remote may have the local cluster id or {@code datacenter} as its name. */
     public RemoteOperations(
             ClusterTopology cluster,
             String datacenter,
-            Supplier<List<MirrorReport>> mirrorStatus,
             RemoteLinkChecker checker,
-            ConsistentViewProvider consistency,
+            AdmissionControl admission,
             ApiCommandSubmitter submissions,
-            AdmissionControl admission) {
+            ResponseHeaderMapper headers) {
         this.cluster = cluster;
         this.localNames = new TreeMap<>(Map.of("cluster.id", cluster.configuredId(), "consul.datacenter", datacenter));
-        this.mirrorStatus = mirrorStatus;
         this.checker = checker;
-        this.reads = new AuthorizedCatalogReader(consistency, admission);
+        this.admission = admission;
         this.submissions = submissions;
+        this.headers = headers;
     }
 
     /**
-     * Adds or replaces a remote. Unless {@code skipCheck} is set, fails with {@link RemoteCheckFailedException} if this node cannot read from
+     * Adds or replaces a remote. Unless the request skips the check, fails with {@code REMOTE_CHECK_FAILED} if this node cannot read from
      * it with new settings, or if the change is a {@link HomeMove} that the old home has not made yet.
      */
-    public CompletableFuture<CommandPosition> set(
-            ApiCaller caller, @Nullable RequestId request, RemoteCluster remote, boolean skipCheck) {
-        SetRemote command = RemoteValidator.command(remote, localNames);
+    public CompletableFuture<SetRemoteResponse> setRemote(ApiCaller caller, SetRemoteRequest request) {
+        SetRemote command = RemoteValidator.command(remote(request.getRemote()), localNames);
         return submit(
-                caller,
-                request,
-                command,
-                skipCheck ? null : (state, timeout) -> checkSet(command, state, timeout),
-                rejected -> switch (rejected.reason()) {
-                    case INVALID_FIELD -> tokenRequired();
-                    case NAMESPACE_IN_USE -> namespaceInUse(command.remote(), (int) rejected.detail());
-                    default -> rejected;
-                });
-    }
-
-    /** Removes a remote, and with it its mirrors on all nodes. Its homes are checked as in {@link #set}. */
-    public CompletableFuture<CommandPosition> remove(
-            ApiCaller caller, @Nullable RequestId request, String name, boolean skipCheck) {
-        return submit(
-                caller,
-                request,
-                new RemoveRemote(RemoteValidator.name("name", name)),
-                skipCheck ? null : (state, timeout) -> checkMove(state.find(name), null, timeout),
-                rejected -> rejected.reason() == RejectionReason.UNKNOWN_CLUSTER
-                        ? ClusterNotMirroredException.unknownCluster(name)
-                        : rejected);
-    }
-
-    /** Returns the links. A caller without ADMIN sees only the namespaces that it may discover, and their remotes. */
-    public CompletableFuture<Listing> list(ApiCaller caller, ReadConsistencyParameters read) {
-        AdmittedRequest ticket = reads.admission()
-                .admitRead(
                         caller,
-                        ApiRequestKind.READ,
-                        read,
-                        RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.ANY_SERVICE));
-        return reads.view(ticket, read).thenApply(from -> {
-            Permissions permissions = from.permissions();
-            boolean admin = permissions.allows(SetRemote.PERMISSION);
-            Predicate<String> visible = namespace -> admin
-                    || permissions.allows(
-                            RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceIn(namespace)));
-            List<MirrorReport> reports = mirrorStatus.get();
-            List<Link> links = from.view().federation().remotes().stream()
-                    .map(remote -> link(remote, reports, visible))
-                    .filter(link -> !link.remote().namespaces().isEmpty()
-                            || !link.remote().homeNamespaces().isEmpty())
-                    .toList();
-            return new Listing(
-                    from, links, admin || !ticket.isAnonymousUnderAccessControl(permissions), admin, visible);
-        });
+                        RequestFields.requestId(request.hasRequestId(), request.getRequestId()),
+                        command,
+                        request.getSkipCheck() ? null : (state, timeout) -> checkSet(command, state, timeout),
+                        rejected -> switch (rejected.reason()) {
+                            case INVALID_FIELD -> tokenRequired();
+                            case NAMESPACE_IN_USE -> namespaceInUse(command.remote(), (int) rejected.detail());
+                            default -> rejected;
+                        })
+                .thenApply(header ->
+                        SetRemoteResponse.newBuilder().setHeader(header).build());
     }
 
-    private static Link link(RemoteCluster remote, List<MirrorReport> reports, Predicate<String> visible) {
-        List<String> namespaces = remote.namespaces().stream().filter(visible).toList();
-        return new Link(
-                new RemoteCluster(
-                        remote.name(),
-                        remote.addresses(),
-                        remote.tls(),
-                        remote.caPem(),
-                        remote.serverName(),
-                        remote.token().isEmpty() ? "" : ProbeSpec.REDACTED,
-                        namespaces,
-                        remote.homeNamespaces().stream().filter(visible).toList(),
-                        remote.maxInstances(),
-                        remote.priority()),
-                reports.stream()
-                        .filter(report ->
-                                report.remoteName().equals(remote.name()) && namespaces.contains(report.namespace()))
-                        .toList());
+    /** Removes a remote, and with it its mirrors on all nodes. Its homes are checked as in {@link #setRemote}. */
+    public CompletableFuture<RemoveRemoteResponse> removeRemote(ApiCaller caller, RemoveRemoteRequest request) {
+        String name = request.getName();
+        return submit(
+                        caller,
+                        RequestFields.requestId(request.hasRequestId(), request.getRequestId()),
+                        new RemoveRemote(RemoteValidator.name("name", name)),
+                        request.getSkipCheck() ? null : (state, timeout) -> checkMove(state.find(name), null, timeout),
+                        rejected -> rejected.reason() == RejectionReason.UNKNOWN_CLUSTER
+                                ? ClusterNotMirroredException.unknownCluster(name)
+                                : rejected)
+                .thenApply(header ->
+                        RemoveRemoteResponse.newBuilder().setHeader(header).build());
     }
 
-    private CompletableFuture<Optional<RemoteCheckFailedException>> checkSet(
+    /** Returns the requested settings, which have not been validated. */
+    private static RemoteCluster remote(Remote proto) {
+        return new RemoteCluster(
+                proto.getName(),
+                proto.getAddressesList(),
+                proto.getTls(),
+                proto.getCaPem(),
+                proto.getServerName(),
+                proto.getToken(),
+                proto.getNamespacesList(),
+                proto.getHomeNamespacesList(),
+                proto.getMaxInstances(),
+                proto.getPriority());
+    }
+
+    private CompletableFuture<Optional<ApiException>> checkSet(
             SetRemote command, FederationImage state, Duration timeout) {
         RemoteCluster remote = command.resolve(state).orElseThrow(RemoteOperations::tokenRequired);
         Optional<RemoteCluster> stored = state.find(remote.name());
@@ -180,8 +131,8 @@ public final class RemoteOperations {
         return checkMove(stored, remote, timeout)
                 .thenCombine(
                         readable,
-                        (unsafe, failure) -> unsafe.or(() -> failure.map(cause -> RemoteCheckFailedException.unreadable(
-                                remote.name(), findOwnAddress(remote).orElse(cause)))));
+                        (unsafe, failure) -> unsafe.or(() -> failure.map(cause ->
+                                unreadable(remote.name(), findOwnAddress(remote).orElse(cause)))));
     }
 
     /** Returns true if a link reaches the remote as the old one does, and has no further namespace. */
@@ -204,15 +155,15 @@ public final class RemoteOperations {
                 .map(LinkFailure::ownAddress);
     }
 
-    private CompletableFuture<Optional<RemoteCheckFailedException>> checkMove(
+    private CompletableFuture<Optional<ApiException>> checkMove(
             Optional<RemoteCluster> stored, @Nullable RemoteCluster replacement, Duration timeout) {
         HomeMove move = stored.flatMap(old -> HomeMove.of(old, replacement)).orElse(null);
         if (move == null) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return checker.checkMove(move, timeout)
-                .thenApply(failure -> failure.map(cause ->
-                        RemoteCheckFailedException.unsafeMove(move.oldHome().name(), cause)));
+                .thenApply(failure ->
+                        failure.map(cause -> unsafeMove(move.oldHome().name(), cause)));
     }
 
     /**
@@ -221,24 +172,20 @@ public final class RemoteOperations {
      */
     private CompletableFuture<?> authorizeAndCheck(
             AdmittedRequest ticket, @Nullable RequestId request, Precheck check, Duration timeout) {
-        return reads.admission()
-                .confirmedView(ticket, ticket.caller().timeout())
-                .thenCompose(view -> {
-                    ticket.require(view);
-                    if (ApiCommandSubmitter.isCompleted(request, view)) {
-                        return CompletableFuture.completedFuture(null);
-                    }
-                    return check.run(view.federation(), timeout).thenAccept(failure -> {
-                        if (failure.isPresent()
-                                && !ApiCommandSubmitter.isCompleted(
-                                        request, reads.admission().view())) {
-                            throw failure.get();
-                        }
-                    });
-                });
+        return admission.confirmedView(ticket, ticket.caller().timeout()).thenCompose(view -> {
+            ticket.require(view);
+            if (ApiCommandSubmitter.isCompleted(request, view)) {
+                return CompletableFuture.completedFuture(null);
+            }
+            return check.run(view.federation(), timeout).thenAccept(failure -> {
+                if (failure.isPresent() && !ApiCommandSubmitter.isCompleted(request, admission.view())) {
+                    throw failure.get();
+                }
+            });
+        });
     }
 
-    private CompletableFuture<CommandPosition> submit(
+    private CompletableFuture<ResponseHeader> submit(
             ApiCaller caller,
             @Nullable RequestId request,
             Command command,
@@ -256,9 +203,9 @@ public final class RemoteOperations {
                         request,
                         command,
                         ticket -> check == null
-                                ? reads.admission().authorizeInAdvance(ticket)
+                                ? admission.authorizeInAdvance(ticket)
                                 : authorizeAndCheck(ticket, request, check, checkTimeout))
-                .thenApply(CommandResult::position)
+                .thenApply(result -> headers.of(result.position()))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure.getCause() instanceof CommandRejectedException rejected
                                 ? explain.apply(rejected)
@@ -267,14 +214,38 @@ public final class RemoteOperations {
 
     private RuntimeException namespaceInUse(RemoteCluster remote, int index) {
         String namespace = remote.homeNamespaces().get(index);
-        return new NamespaceInUseException(
-                namespace,
-                reads.admission()
-                        .view()
-                        .federation()
-                        .homeOf(namespace)
-                        .map(RemoteCluster::name)
-                        .filter(home -> !home.equals(remote.name())));
+        String conflict = admission
+                .view()
+                .federation()
+                .homeOf(namespace)
+                .map(RemoteCluster::name)
+                .filter(home -> !home.equals(remote.name()))
+                .map(home -> " already has the home " + home + "; remove it from the homes of that remote first")
+                .orElse(" has instances, status overrides, sessions or keys in this cluster; remove them first");
+        return new ApiException(
+                ErrorCode.NAMESPACE_IN_USE, "the namespace " + namespace + conflict, Map.of("namespace", namespace));
+    }
+
+    /** Returns the error for settings with which this node cannot read from a remote. */
+    private static ApiException unreadable(String cluster, LinkFailure failure) {
+        return checkFailed("cannot read from the cluster " + cluster + ": " + failure.message(), failure);
+    }
+
+    /** Returns the error for a change that takes namespaces away from a home that may still accept them. */
+    private static ApiException unsafeMove(String oldHome, LinkFailure failure) {
+        return checkFailed(
+                "this change could let two clusters grant the same lock, because the cluster " + oldHome
+                        + " has not confirmed that it gave up its namespaces: " + failure.message()
+                        + ". If that cluster is permanently lost, or only its addresses have changed, skip this check"
+                        + " with --no-check (skip_check in the API)",
+                failure);
+    }
+
+    private static ApiException checkFailed(String message, LinkFailure failure) {
+        return new ApiException(
+                ErrorCode.REMOTE_CHECK_FAILED,
+                message,
+                Map.of("cause", failure.kind().name()));
     }
 
     private static RuntimeException tokenRequired() {

@@ -1,11 +1,12 @@
 package io.serviceregistry.node.api.operation;
 
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.api.operation.RegistrationOperations.Renewed;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.InstanceValidator;
-import io.serviceregistry.node.api.view.NoSuchInstanceException;
 import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.error.ApiException;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -34,7 +35,7 @@ public final class RenewByKeyOperation {
      * Renews the lease of an instance, which revives the instance if it has expired.
      *
      * @param caller the caller, whose timeout applies to looking up the lease
-     * @return a future that fails with {@link NoSuchInstanceException} if the instance is not registered, or like any read or write
+     * @return a future that fails with {@code INSTANCE_NOT_FOUND} if the instance is not registered, or like any read or write
      */
     public CompletableFuture<Void> renew(ApiCaller caller, InstanceKey instance) {
         InstanceKey key = InstanceValidator.key("key", instance);
@@ -48,7 +49,7 @@ public final class RenewByKeyOperation {
     /** Throws if the instance is gone. A replaced lease counts as renewed, because the new registration has its full TTL left. */
     private static void requireFound(InstanceKey key, Attempt attempt) {
         if (attempt == Attempt.GONE) {
-            throw new NoSuchInstanceException(key);
+            throw new ApiException(ErrorCode.INSTANCE_NOT_FOUND, "no instance " + key);
         }
     }
 

@@ -9,7 +9,6 @@ import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.RejectionReason;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.permission.AccessScope;
@@ -51,8 +50,7 @@ record RenewalAuthorizer(LeaseRenewalSubmitter renewals, AdmissionControl admiss
         if (!allowsAll(view, ticket, leaseIds)) {
             return reauthorize(ticket, leaseIds);
         }
-        boolean usesPermissions =
-                view.image().featureLevel() >= FeatureLevel.ACCESS_CONTROL && ticket.tracksPermissions(view);
+        boolean usesPermissions = ticket.tracksPermissions(view);
         return renewals.renew(leaseIds, usesPermissions ? view.image().access().revision() + 1 : RenewLeases.ANY_POLICY)
                 .thenCompose(
                         result -> result.outcome().equals(CommandOutcome.rejected(RejectionReason.PERMISSION_CHANGED))

@@ -1,6 +1,5 @@
 package io.serviceregistry.node.api.operation;
 
-import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.EmptyReason;
 import io.serviceregistry.node.api.view.InstanceRows;
 import io.serviceregistry.node.core.catalog.InstanceView;
@@ -8,9 +7,11 @@ import io.serviceregistry.node.core.common.PersistentSortedMap;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.core.view.ServiceView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The instances of a service that match the criteria of a query in one view.
@@ -23,17 +24,22 @@ import java.util.function.Function;
  */
 public record SelectedInstances(
         List<InstanceView> instances, Optional<EmptyReason> emptyReason, boolean held, int total, boolean spilledOver) {
-    /** The groups of the instances that match the selector. The last three explain why the health filter rejects an instance. */
+    /** The groups of the instances that match the selector. */
     private enum Group {
+        /** Passes the health filter if no instance is live. */
         MATCHING,
-        IN_ZONE,
-        HEALTHY_IN_ZONE,
-        LIVE_IN_ZONE,
-        LIVE_ELSEWHERE,
+        /** Passes the health filter if an instance is live. */
+        MATCHING_BESIDE_LIVE,
+        LIVE,
+        RETAINED,
+        // These explain why the health filter rejects an instance.
         EXPIRED,
         LEAVING,
         OTHER_STATUS
     }
+
+    /** The members of a group that are in the preferred zone. */
+    private record InZone(Group group) {}
 
     /** Selects the matching instances of a service. The result is empty if the view does not contain the service. */
     public static SelectedInstances of(CatalogView view, ServiceKey service, InstanceSelectionCriteria criteria) {
@@ -63,8 +69,9 @@ public record SelectedInstances(
             InstanceSelectionCriteria criteria,
             InstanceRows<R> rows,
             Function<R, InstanceView> instance) {
+        boolean anyLive = hasLive(rows);
         return new SelectedInstances(
-                select(criteria, rows, instance),
+                select(criteria, rows, row -> instance.apply(row).besideLive(anyLive)),
                 rows.count(Group.MATCHING) == 0 ? Optional.of(whyEmpty(rows)) : Optional.empty(),
                 service.preserved(),
                 service.version().size(),
@@ -74,8 +81,13 @@ public record SelectedInstances(
     /** Returns one column of the selected rows. */
     public static <R, T> List<T> select(
             InstanceSelectionCriteria criteria, InstanceRows<R> rows, Function<R, T> column) {
-        return rows.in(
-                criteria.hasPreferredZone() && !spillsOver(criteria, rows) ? Group.IN_ZONE : Group.MATCHING, column);
+        Group group = hasLive(rows) ? Group.MATCHING_BESIDE_LIVE : Group.MATCHING;
+        return rows.in(criteria.hasPreferredZone() && !spillsOver(criteria, rows) ? new InZone(group) : group, column);
+    }
+
+    /** Returns true if a live instance matches the selector, which puts the retained ones on standby. */
+    public static boolean hasLive(InstanceRows<?> rows) {
+        return rows.count(Group.LIVE) > 0;
     }
 
     /** Returns the groups of an instance's row, or empty if the instance has no effect on the selection. */
@@ -91,29 +103,24 @@ public record SelectedInstances(
             };
             return Optional.of(List.of(reason));
         }
-        if (criteria.hasPreferredZone() && instance.isKnownAlive()) {
-            return Optional.of(
-                    criteria.isInPreferredZone(instance)
-                            ? List.of(Group.MATCHING, Group.IN_ZONE, Group.HEALTHY_IN_ZONE, Group.LIVE_IN_ZONE)
-                            : List.of(Group.MATCHING, Group.LIVE_ELSEWHERE));
+        List<Group> groups = new ArrayList<>(List.of(Group.MATCHING));
+        if (criteria.filter().includes(instance.besideLive(true))) {
+            groups.add(Group.MATCHING_BESIDE_LIVE);
         }
-        if (!criteria.hasPreferredZone() || !criteria.isInPreferredZone(instance)) {
-            return Optional.of(List.of(Group.MATCHING));
+        if (instance.isOffered()) {
+            groups.add(instance.preserved() ? Group.RETAINED : Group.LIVE);
         }
         return Optional.of(
-                instance.isOffered()
-                        ? List.of(Group.MATCHING, Group.IN_ZONE, Group.HEALTHY_IN_ZONE)
-                        : List.of(Group.MATCHING, Group.IN_ZONE));
+                criteria.hasPreferredZone() && criteria.isInPreferredZone(instance)
+                        ? Stream.concat(groups.stream(), groups.stream().map(InZone::new))
+                                .toList()
+                        : List.copyOf(groups));
     }
 
     /** Counts only healthy instances toward the zone minimum, even if the filter includes expired or draining ones. */
     private static boolean spillsOver(InstanceSelectionCriteria criteria, InstanceRows<?> rows) {
         return criteria.hasPreferredZone()
-                && TrafficRule.countInZone(
-                                rows.count(Group.LIVE_IN_ZONE),
-                                rows.count(Group.HEALTHY_IN_ZONE),
-                                rows.count(Group.LIVE_ELSEWHERE) > 0)
-                        < criteria.minInZone();
+                && rows.count(new InZone(hasLive(rows) ? Group.LIVE : Group.RETAINED)) < criteria.minInZone();
     }
 
     private static EmptyReason whyEmpty(InstanceRows<?> rows) {

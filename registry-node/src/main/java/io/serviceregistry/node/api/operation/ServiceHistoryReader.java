@@ -1,27 +1,36 @@
 package io.serviceregistry.node.api.operation;
 
-import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.incident.HistoryFilter;
+import io.serviceregistry.node.api.incident.HistoryIndex;
 import io.serviceregistry.node.api.incident.IncidentScope;
 import io.serviceregistry.node.api.incident.LostInstance;
 import io.serviceregistry.node.api.incident.MassExpiry;
 import io.serviceregistry.node.api.incident.PreservedService;
+import io.serviceregistry.node.api.message.IncidentMapper;
+import io.serviceregistry.node.api.message.RequestFields;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.PageSize;
-import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.ResultPage;
 import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.proto.v1.ListHistoryRequest;
+import io.serviceregistry.proto.v1.ListHistoryResponse;
+import io.serviceregistry.proto.v1.ListHoldsRequest;
+import io.serviceregistry.proto.v1.ListHoldsResponse;
+import io.serviceregistry.proto.v1.ListLossesRequest;
+import io.serviceregistry.proto.v1.ListLossesResponse;
+import io.serviceregistry.proto.v1.SearchHistoryRequest;
+import io.serviceregistry.proto.v1.SearchHistoryResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -29,61 +38,72 @@ import java.util.stream.Stream;
  * methods fail like those of {@link DiscoveryOperations}. A page size of 0 means the default.
  */
 public final class ServiceHistoryReader {
-    /** A page of the lost instances, their total number, and the recent mass expiries. */
-    public record Losses(ResultPage<LostInstance> page, int total, List<MassExpiry> massExpiries) {}
-
     private final String clusterId;
     private final AuthorizedCatalogReader reads;
+    private final ResponseHeaderMapper headers;
     private final Executor scans;
     private final Clock clock;
 
     /** @param scans searches the history of all services, which takes too long for an event loop */
     public ServiceHistoryReader(
             String clusterId,
-            ConsistentViewProvider consistency,
-            AdmissionControl admission,
+            AuthorizedCatalogReader reads,
+            ResponseHeaderMapper headers,
             Executor scans,
             Clock clock) {
-        this.scans = scans;
         this.clusterId = clusterId;
-        this.reads = new AuthorizedCatalogReader(consistency, admission);
+        this.reads = reads;
+        this.headers = headers;
+        this.scans = scans;
         this.clock = clock;
     }
 
-    /** Returns a page of the history of a service, newest first. {@code instanceId} is empty for all instances. */
-    public CompletableFuture<ResultPage<ChangeHistoryRecord>> page(
-            ApiCaller caller,
-            ServiceKey service,
-            String instanceId,
-            long pageSize,
-            String pageToken,
-            ReadConsistencyParameters read) {
-        ServiceKey key = InstanceValidator.service("", service);
+    /** Returns a page of the history of one service or instance, newest first. It is a search with page tokens of its own. */
+    public CompletableFuture<Supplier<ListHistoryResponse>> listHistory(ApiCaller caller, ListHistoryRequest request) {
+        var read = RequestFields.read(request.getRead());
+        ServiceKey key = InstanceValidator.service("", new ServiceKey(request.getNamespace(), request.getService()));
         HistoryFilter filter =
-                new HistoryFilter(new IncidentScope(key.namespace(), key.service(), ""), instanceId, 0, 0);
+                new HistoryFilter(new IncidentScope(key.namespace(), key.service(), ""), request.getInstanceId(), 0, 0);
         PageTokenCodec tokens =
-                PageTokenCodec.ofHistory(clusterId, reads.admission().foundingId(), key, instanceId);
-        return changes(caller, filter, PageSize.of(pageSize), tokens, pageToken, read);
+                PageTokenCodec.ofHistory(clusterId, reads.admission().foundingId(), key, filter.instanceId());
+        return changes(caller, filter, PageSize.ofField(request.getPageSize()), tokens, request.getPageToken(), read)
+                .thenApply(page -> () -> ListHistoryResponse.newBuilder()
+                        .setHeader(headers.of(page.from()))
+                        .addAllEntries(page.map(IncidentMapper::entry))
+                        .setNextPageToken(page.nextPageToken())
+                        .build());
     }
 
     /** Returns a page of the matching changes of all services whose history the caller may read, newest first. */
-    public CompletableFuture<ResultPage<ChangeHistoryRecord>> search(
-            ApiCaller caller, HistoryFilter filter, long pageSize, String pageToken, ReadConsistencyParameters read) {
+    public CompletableFuture<Supplier<SearchHistoryResponse>> searchHistory(
+            ApiCaller caller, SearchHistoryRequest request) {
+        HistoryFilter filter = new HistoryFilter(
+                new IncidentScope(request.getNamespace(), request.getService(), request.getZone()),
+                request.getInstanceId(),
+                request.getMinAtUnixMillis(),
+                request.getMaxAtUnixMillis());
+        var read = RequestFields.read(request.getRead());
         PageTokenCodec tokens = tokens(
                 "search", filter.scope(), filter.instanceId() + ' ' + filter.minMillis() + ' ' + filter.maxMillis());
-        return changes(caller, filter, PageSize.of(pageSize), tokens, pageToken, read);
+        return changes(caller, filter, PageSize.ofField(request.getPageSize()), tokens, request.getPageToken(), read)
+                .thenApply(page -> () -> SearchHistoryResponse.newBuilder()
+                        .setHeader(headers.of(page.from()))
+                        .addAllEntries(page.map(IncidentMapper::entry))
+                        .setNextPageToken(page.nextPageToken())
+                        .build());
     }
 
-    /** Returns a page of the lost instances, newest first. */
-    public CompletableFuture<Losses> losses(
-            ApiCaller caller, IncidentScope scope, long pageSize, String pageToken, ReadConsistencyParameters read) {
-        int size = PageSize.of(pageSize);
+    /** Returns a page of the lost instances, newest first, with their total number and the recent mass expiries. */
+    public CompletableFuture<Supplier<ListLossesResponse>> listLosses(ApiCaller caller, ListLossesRequest request) {
+        IncidentScope scope = new IncidentScope(request.getNamespace(), request.getService(), request.getZone());
+        var read = RequestFields.read(request.getRead());
+        int size = PageSize.ofField(request.getPageSize());
         PageTokenCodec tokens = tokens("losses", scope, "");
-        long before = before(tokens, pageToken);
+        long before = before(tokens, request.getPageToken());
         var view = reads.view(caller, RequiredPermission.toSeeIncidents(scope.accessScope()), read);
         return view.thenApplyAsync(
                 from -> {
-                    requireLevel(from, FeatureLevel.INSTANCE_TRACES);
+                    from.requireWaitingCaller();
                     long nowMillis = clock.wallMillis();
                     Predicate<ChangeHistoryRecord> wanted = change -> scope.matches(change)
                             && from.permissions().canSeeIncidents(change.key().service());
@@ -95,24 +115,34 @@ public final class ServiceHistoryReader {
                             .toList();
                     Stream<LostInstance> rest =
                             lost.stream().filter(each -> each.change().number() < before);
-                    return new Losses(
-                            firstPage(from, rest, size, each -> after(tokens, each.change())),
-                            lost.size(),
-                            massExpiries);
+                    ResultPage<LostInstance> page =
+                            ResultPage.first(from, rest, size, each -> after(tokens, each.change()));
+                    int total = lost.size();
+                    return () -> ListLossesResponse.newBuilder()
+                            .setHeader(headers.of(from))
+                            .addAllInstances(page.map(IncidentMapper::lostInstance))
+                            .setNextPageToken(page.nextPageToken())
+                            .setTotal(total)
+                            .addAllMassExpiries(massExpiries.stream()
+                                    .map(IncidentMapper::massExpiry)
+                                    .toList())
+                            .build();
                 },
                 scans);
     }
 
     /** Returns a page of the services in self-preservation, sorted by name. */
-    public CompletableFuture<ResultPage<PreservedService>> preserved(
-            ApiCaller caller, IncidentScope scope, long pageSize, String pageToken, ReadConsistencyParameters read) {
-        int size = PageSize.of(pageSize);
+    public CompletableFuture<Supplier<ListHoldsResponse>> listHolds(ApiCaller caller, ListHoldsRequest request) {
+        IncidentScope scope = new IncidentScope(request.getNamespace(), request.getService(), request.getZone());
+        var read = RequestFields.read(request.getRead());
+        int size = PageSize.ofField(request.getPageSize());
         PageTokenCodec tokens = tokens("holds", scope, "");
-        String[] last = (pageToken.isEmpty() ? "" : tokens.decode(pageToken)).split("/", 2);
+        String[] last = (request.getPageToken().isEmpty() ? "" : tokens.decode(request.getPageToken())).split("/", 2);
         ServiceKey after = new ServiceKey(last[0], last[last.length - 1]);
         var view = reads.view(caller, RequiredPermission.toSeeIncidents(scope.accessScope()), read);
         return view.thenApplyAsync(
                 from -> {
+                    from.requireWaitingCaller();
                     Stream<PreservedService> rest =
                             from.view().image().preserved().tailMap(after, false).values().stream()
                                     .filter(period -> scope.matches(period.service())
@@ -120,8 +150,13 @@ public final class ServiceHistoryReader {
                                     .map(period -> PreservedService.of(from.view(), period))
                                     .filter(each -> scope.zone().isEmpty()
                                             || each.zones().contains(scope.zone()));
-                    return firstPage(
+                    ResultPage<PreservedService> page = ResultPage.first(
                             from, rest, size, each -> tokens.after(each.key().toString()));
+                    return () -> ListHoldsResponse.newBuilder()
+                            .setHeader(headers.of(from))
+                            .addAllHolds(page.map(IncidentMapper::hold))
+                            .setNextPageToken(page.nextPageToken())
+                            .build();
                 },
                 scans);
     }
@@ -138,18 +173,13 @@ public final class ServiceHistoryReader {
                 caller, RequiredPermission.toReadHistory(filter.scope().accessScope()), read);
         return view.thenApplyAsync(
                 from -> {
-                    requireLevel(
-                            from,
-                            filter.scope().zone().isEmpty()
-                                    ? FeatureLevel.ACCESS_CONTROL
-                                    : FeatureLevel.INSTANCE_TRACES);
-                    Stream<ChangeHistoryRecord> rest =
-                            from.view().image().history().headMap(before, false).descendingMap().values().stream()
-                                    .filter(filter::matches)
-                                    .filter(change -> from.permissions()
-                                            .allows(RequiredPermission.toReadHistory(
-                                                    change.key().service())));
-                    return firstPage(from, rest, size, change -> after(tokens, change));
+                    from.requireWaitingCaller();
+                    Stream<ChangeHistoryRecord> rest = HistoryIndex.newestFirst(from.view(), filter.scope(), before)
+                            .filter(filter::matches)
+                            .filter(change -> from.permissions()
+                                    .allows(RequiredPermission.toReadHistory(
+                                            change.key().service())));
+                    return ResultPage.first(from, rest, size, change -> after(tokens, change));
                 },
                 scans);
     }
@@ -164,18 +194,5 @@ public final class ServiceHistoryReader {
 
     private static String after(PageTokenCodec tokens, ChangeHistoryRecord change) {
         return tokens.after(Long.toString(change.number()));
-    }
-
-    private static <T> ResultPage<T> firstPage(
-            AuthorizedReadView from, Stream<T> items, int size, Function<T, String> tokenAfter) {
-        ResultPage<T> page = ResultPage.of(from, items, size, item -> true, tokenAfter);
-        from.requireKnown(() -> !page.items().isEmpty());
-        return page;
-    }
-
-    private static void requireLevel(AuthorizedReadView from, int level) {
-        if (from.view().featureLevel() < level) {
-            throw new FeatureLevelRequiredException(level, from.view().featureLevel());
-        }
     }
 }

@@ -1,15 +1,13 @@
 package io.serviceregistry.node.api.operation;
 
-import io.serviceregistry.node.api.error.InvalidPageTokenException;
-import io.serviceregistry.node.api.error.NotServingException;
+import io.serviceregistry.node.api.message.InstanceProtoMapper;
+import io.serviceregistry.node.api.message.RequestFields;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadConsistencyParameters;
-import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.PageSize;
-import io.serviceregistry.node.api.view.AuthorizedReadView;
-import io.serviceregistry.node.auth.RateLimitExceededException;
+import io.serviceregistry.node.api.view.ResultPage;
 import io.serviceregistry.node.core.catalog.InstanceGroup;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
@@ -22,126 +20,81 @@ import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.OptionalInt;
+import io.serviceregistry.proto.v1.ListOverridesRequest;
+import io.serviceregistry.proto.v1.ListOverridesResponse;
+import io.serviceregistry.proto.v1.ListWeightOverridesRequest;
+import io.serviceregistry.proto.v1.ListWeightOverridesResponse;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
-import org.pcollections.TreePMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Lists the status and weight overrides, with pagination. Thread-safe and non-blocking. */
 public final class StatusOverrideLister {
 
-    /** Maximum time by which counting the affected instances may delay the response to setting a status override. */
-    private static final Duration COUNT_TIMEOUT = Duration.ofMillis(500);
-
     /** Separates the names in a page token. No valid name contains this character. */
     private static final String SEPARATOR = "\n";
 
-    /** A page of status overrides, narrowest scope first. {@code nextPageToken} is empty on the last page. */
-    public record Page(AuthorizedReadView from, List<StatusOverride> overrides, String nextPageToken) {}
-
-    /** A page of weight overrides. {@code nextPageToken} is empty on the last page. */
-    public record WeightPage(AuthorizedReadView from, List<WeightOverride> overrides, String nextPageToken) {}
-
     private final String clusterId;
     private final AuthorizedCatalogReader reads;
-    private final Executor scans;
+    private final ResponseHeaderMapper headers;
 
-    /** @param scans counts the instances of a service or a zone, which would delay other calls on a shared thread */
-    public StatusOverrideLister(
-            String clusterId, ConsistentViewProvider consistency, AdmissionControl admission, Executor scans) {
-        this.scans = scans;
+    public StatusOverrideLister(String clusterId, AuthorizedCatalogReader reads, ResponseHeaderMapper headers) {
         this.clusterId = clusterId;
-        this.reads = new AuthorizedCatalogReader(consistency, admission);
+        this.reads = reads;
+        this.headers = headers;
     }
 
-    /**
-     * Returns a page of status overrides. Fails like the methods of {@link DiscoveryOperations}.
-     *
-     * @param namespace the namespace to list; empty for all
-     * @param pageSize 0 for the default
-     * @param pageToken the token from the previous response; empty for the first page
-     */
-    public CompletableFuture<Page> page(
-            ApiCaller caller, String namespace, long pageSize, String pageToken, ReadConsistencyParameters read) {
-        String only = FieldValidator.optionalName("namespace", namespace, InstanceValidator.MAX_NAME_BYTES);
-        int size = PageSize.of(pageSize);
+    /** Returns a page of status overrides, narrowest scope first. Fails like the methods of {@link DiscoveryOperations}. */
+    public CompletableFuture<Supplier<ListOverridesResponse>> listOverrides(
+            ApiCaller caller, ListOverridesRequest request) {
+        var read = RequestFields.read(request.getRead());
+        String only =
+                FieldValidator.optionalName("namespace", request.getNamespace(), InstanceValidator.MAX_NAME_BYTES);
+        int size = PageSize.ofField(request.getPageSize());
         PageTokenCodec tokens = PageTokenCodec.ofOverrides(clusterId, only);
-        OverrideScope after = pageToken.isEmpty() ? null : scope(tokens.decode(pageToken));
-        return reads.view(caller, permissionToList(only), read)
-                .thenApply(from -> page(from, only, size, after, tokens));
-    }
-
-    /** Returns a page of weight overrides, with the parameters of {@link #page}. */
-    public CompletableFuture<WeightPage> weightPage(
-            ApiCaller caller, String namespace, long pageSize, String pageToken, ReadConsistencyParameters read) {
-        String only = FieldValidator.optionalName("namespace", namespace, InstanceValidator.MAX_NAME_BYTES);
-        int size = PageSize.of(pageSize);
-        PageTokenCodec tokens = PageTokenCodec.ofWeightOverrides(clusterId, only);
-        WeightScope after = pageToken.isEmpty()
-                ? new WeightScope(new ServiceKey(only, ""), "", "")
-                : weightScope(tokens.decode(pageToken));
+        OverrideScope after = request.getPageToken().isEmpty() ? null : scope(tokens.decode(request.getPageToken()));
         return reads.view(caller, permissionToList(only), read).thenApply(from -> {
-            List<WeightOverride> found = from.view().image().weightOverrides().tailMap(after, false).values().stream()
-                    .takeWhile(each ->
-                            only.isEmpty() || each.scope().service().namespace().equals(only))
-                    .filter(each ->
-                            from.permissions().allows(each.scope().enclosing().requiredPermission()))
-                    .limit(size + 1L)
-                    .toList();
-            from.requireKnown(() -> !found.isEmpty());
-            return found.size() <= size
-                    ? new WeightPage(from, found, "")
-                    : new WeightPage(
-                            from,
-                            found.subList(0, size),
-                            tokens.after(text(found.get(size - 1).scope())));
+            var all = from.view().image().overrides();
+            Stream<StatusOverride> rest = (after == null ? all : all.tailMap(after, false))
+                    .values().stream()
+                            .filter(each -> only.isEmpty() || each.scope().coversNamespace(only))
+                            .filter(each ->
+                                    from.permissions().allows(each.scope().requiredPermission()));
+            ResultPage<StatusOverride> page =
+                    ResultPage.first(from, rest, size, each -> tokens.after(text(each.scope())));
+            return () -> ListOverridesResponse.newBuilder()
+                    .setHeader(headers.of(from))
+                    .addAllOverrides(page.map(InstanceProtoMapper::listedOverride))
+                    .setNextPageToken(page.nextPageToken())
+                    .build();
         });
     }
 
-    /**
-     * Returns the number of instances in the scope of a status override that was just set at {@code revision}, or empty if this node does
-     * not reach that revision in time or rejects the read.
-     */
-    public CompletableFuture<OptionalInt> countInstances(ApiCaller caller, OverrideScope scope, long revision) {
-        OverrideScope checked = InstanceValidator.scope(scope);
-        ApiCaller shortTimeout = caller.withTimeout(caller.timeoutAtMost(COUNT_TIMEOUT));
-        try {
-            return reads.view(
-                            shortTimeout,
-                            checked.requiredPermission(),
-                            new ReadConsistencyParameters(Level.AT_LEAST, revision, 0))
-                    .handleAsync(
-                            (from, failure) -> failure == null
-                                    ? OptionalInt.of(from.view().countInstances(checked))
-                                    : OptionalInt.empty(),
-                            checked.isWide() ? scans : Runnable::run);
-        } catch (NotServingException | RateLimitExceededException e) {
-            return CompletableFuture.completedFuture(OptionalInt.empty()); // the status override is set regardless
-        }
-    }
-
-    private static Page page(
-            AuthorizedReadView from, String only, int size, @Nullable OverrideScope after, PageTokenCodec tokens) {
-        TreePMap<OverrideScope, StatusOverride> all = from.view().image().overrides();
-        List<StatusOverride> page = new ArrayList<>();
-        OverrideScope last = after;
-        OverrideScope next = after == null ? (all.isEmpty() ? null : all.firstKey()) : all.higherKey(after);
-        for (; next != null; next = all.higherKey(next)) {
-            if ((only.isEmpty() || next.coversNamespace(only))
-                    && from.permissions().allows(next.requiredPermission())) {
-                if (page.size() == size) {
-                    return new Page(from, page, last == null ? "" : tokens.after(text(last)));
-                }
-                page.add(all.get(next));
-                last = next;
-            }
-        }
-        from.requireKnown(() -> !page.isEmpty());
-        return new Page(from, page, "");
+    /** Returns a page of weight overrides. Fails like the methods of {@link DiscoveryOperations}. */
+    public CompletableFuture<Supplier<ListWeightOverridesResponse>> listWeightOverrides(
+            ApiCaller caller, ListWeightOverridesRequest request) {
+        var read = RequestFields.read(request.getRead());
+        String only =
+                FieldValidator.optionalName("namespace", request.getNamespace(), InstanceValidator.MAX_NAME_BYTES);
+        int size = PageSize.ofField(request.getPageSize());
+        PageTokenCodec tokens = PageTokenCodec.ofWeightOverrides(clusterId, only);
+        WeightScope after = request.getPageToken().isEmpty()
+                ? new WeightScope(new ServiceKey(only, ""), "", "")
+                : weightScope(tokens.decode(request.getPageToken()));
+        return reads.view(caller, permissionToList(only), read).thenApply(from -> {
+            Stream<WeightOverride> rest = from.view().image().weightOverrides().tailMap(after, false).values().stream()
+                    .takeWhile(each ->
+                            only.isEmpty() || each.scope().service().namespace().equals(only))
+                    .filter(each ->
+                            from.permissions().allows(each.scope().enclosing().requiredPermission()));
+            ResultPage<WeightOverride> page =
+                    ResultPage.first(from, rest, size, each -> tokens.after(text(each.scope())));
+            return () -> ListWeightOverridesResponse.newBuilder()
+                    .setHeader(headers.of(from))
+                    .addAllOverrides(page.map(InstanceProtoMapper::weightOverride))
+                    .setNextPageToken(page.nextPageToken())
+                    .build();
+        });
     }
 
     private static RequiredPermission permissionToList(String namespace) {
@@ -182,14 +135,14 @@ public final class StatusOverrideLister {
             case 2 -> OverrideScope.of(new ServiceKey(names[0], names[1]));
             case 3 -> OverrideScope.of(new ZoneKey(names[0], names[1]));
             case 5 -> new InstanceGroup(names[0], names[1], names[2], names[3], new StoredSelector(names[4]));
-            default -> throw new InvalidPageTokenException("namespace");
+            default -> throw PageTokenCodec.invalid("namespace");
         };
     }
 
     private static WeightScope weightScope(String text) {
         String[] names = text.split(SEPARATOR, 4); // the selector may contain the separator
         if (names.length != 4) {
-            throw new InvalidPageTokenException("namespace");
+            throw PageTokenCodec.invalid("namespace");
         }
         return new WeightScope(new ServiceKey(names[0], names[1]), names[2], names[3]);
     }

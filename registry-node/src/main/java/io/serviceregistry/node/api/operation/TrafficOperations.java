@@ -2,25 +2,41 @@ package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.message.RequestFields;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
+import io.serviceregistry.node.api.message.TrafficPreviewMapper;
 import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.FieldValidator;
+import io.serviceregistry.node.api.validation.InstanceGroupValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.api.validation.WeightValidator;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.OverrideScope;
-import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.WeightScope;
+import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.ShiftTraffic;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.RequestId;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.node.traffic.DrainPreview;
 import io.serviceregistry.node.traffic.ShiftPreview;
+import io.serviceregistry.proto.v1.DrainRequest;
+import io.serviceregistry.proto.v1.DrainResponse;
+import io.serviceregistry.proto.v1.InstanceGroup;
+import io.serviceregistry.proto.v1.ResponseHeader;
+import io.serviceregistry.proto.v1.ShiftTrafficRequest;
+import io.serviceregistry.proto.v1.ShiftTrafficResponse;
+import io.serviceregistry.proto.v1.UndrainRequest;
+import io.serviceregistry.proto.v1.UndrainResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -28,58 +44,63 @@ import org.jspecify.annotations.Nullable;
 
 /** API operations that preview an override, and then set it. Thread-safe and non-blocking. They fail like a read or like a write. */
 public final class TrafficOperations {
-    /** The default lifetime of a host's override. It outlasts a maintenance, but must not pass to a later machine with the same address. */
+    /** How long a host's override stays without instances. It outlasts a maintenance, but must not pass to a later machine with the same address. */
     private static final Duration HOST_LIFETIME = Duration.ofHours(4);
-
-    /**
-     * The effect of an override on a view.
-     *
-     * @param position the position of the write, or null after a dry run
-     */
-    public record Result<P>(
-            AuthorizedReadView from, P preview, @Nullable CommandPosition position) {}
 
     private final AuthorizedCatalogReader reads;
     private final ApiCommandSubmitter submissions;
+    private final ResponseHeaderMapper headers;
     private final Executor scans;
 
     /** @param scans computes the previews, which would delay other calls on a shared thread */
     public TrafficOperations(
-            ConsistentViewProvider consistency,
-            AdmissionControl admission,
+            AuthorizedCatalogReader reads,
             ApiCommandSubmitter submissions,
+            ResponseHeaderMapper headers,
             Executor scans) {
-        this.reads = new AuthorizedCatalogReader(consistency, admission);
+        this.reads = reads;
         this.submissions = submissions;
+        this.headers = headers;
         this.scans = scans;
     }
 
-    /** Returns the lifetime of a status override whose request names none. */
-    public static long defaultLifetimeMillis(OverrideScope scope) {
-        return scope.findHost().isPresent() ? HOST_LIFETIME.toMillis() : StatusOverride.NEVER;
-    }
-
-    /** Sets a status override, whose scope and status have been validated. */
-    public CompletableFuture<Result<DrainPreview>> drain(
-            ApiCaller caller, @Nullable RequestId request, SetOverride command, boolean dryRun) {
-        check(request, command.reason(), command.owner(), command.expiresAfterMillis());
-        return read(caller, command)
+    /** Sets a status override, unless the request is a dry run. */
+    public CompletableFuture<DrainResponse> drain(ApiCaller caller, DrainRequest request) {
+        SetOverride requested = command(request);
+        var id = RequestFields.requestId(request.hasRequestId(), request.getRequestId());
+        check(id, requested.reason(), requested.owner(), requested.expiresAfterMillis());
+        return read(caller, requested.forLevel(FeatureLevel.OLDEST_SERVED))
                 .thenComposeAsync(
                         from -> {
+                            from.requireWaitingCaller();
+                            SetOverride command = requested.forLevel(from.view().featureLevel());
                             DrainPreview preview = DrainPreview.of(
                                     from.view(),
                                     command.toOverride(from.view().image().timeMillis()),
                                     from.permissions()::canSeeIncidents,
                                     from.permissions()::canDiscover);
-                            return write(caller, request, dryRun ? null : command, from, preview);
+                            return write(caller, id, request.getDryRun() ? null : command, from)
+                                    .thenApply(header -> TrafficPreviewMapper.drain(preview)
+                                            .setHeader(header)
+                                            .setExpiresAfterMillis(command.expiresAfterMillis())
+                                            .build());
                         },
                         scans);
     }
 
-    /** Sets a weight override, whose scope and weight have been validated. Derives the weight of a share. */
-    public CompletableFuture<Result<ShiftPreview>> shift(
-            ApiCaller caller, @Nullable RequestId request, ShiftTraffic command, boolean dryRun) {
-        check(request, command.reason(), command.owner(), command.expiresAfterMillis());
+    /** Removes the status override of a group. */
+    public CompletableFuture<UndrainResponse> undrain(ApiCaller caller, UndrainRequest request) {
+        var id = RequestFields.requestId(request.hasRequestId(), request.getRequestId());
+        return submit(caller, id, new ClearOverride(InstanceValidator.scope(scope(request.getGroup()))))
+                .thenApply(
+                        header -> UndrainResponse.newBuilder().setHeader(header).build());
+    }
+
+    /** Sets a weight override, unless the request is a dry run. Derives the weight of a share. */
+    public CompletableFuture<ShiftTrafficResponse> shiftTraffic(ApiCaller caller, ShiftTrafficRequest request) {
+        ShiftTraffic command = command(request);
+        var id = RequestFields.requestId(request.hasRequestId(), request.getRequestId());
+        check(id, command.reason(), command.owner(), command.expiresAfterMillis());
         WeightScope scope = command.scope();
         if (command.share() != null && scope.instanceId().isEmpty() && !scope.hasSelector()) {
             throw new FieldValidationException("selector", "", "a selector or an instance for a share");
@@ -87,19 +108,66 @@ public final class TrafficOperations {
         return read(caller, command)
                 .thenComposeAsync(
                         from -> {
+                            from.requireWaitingCaller();
                             var image = from.view().image();
                             ShiftPreview preview = ShiftPreview.of(
                                     from.view(),
                                     command.appliedTo(image.weightOverrides().get(scope), image.timeMillis()),
                                     from.permissions());
-                            return write(
-                                    caller,
-                                    request,
-                                    dryRun ? null : command.withWeightOf(preview.override()),
-                                    from,
-                                    preview);
+                            ShiftTraffic derived =
+                                    request.getDryRun() ? null : command.withWeightOf(preview.override());
+                            return write(caller, id, derived, from)
+                                    .thenApply(header -> TrafficPreviewMapper.shift(preview)
+                                            .setHeader(header)
+                                            .build());
                         },
                         scans);
+    }
+
+    private static SetOverride command(DrainRequest request) {
+        OverrideScope scope = scope(request.getGroup());
+        List<ServiceKey> exceptions = request.getExceptServicesList().stream()
+                .map(key -> new ServiceKey(key.getNamespace(), key.getService()))
+                .toList();
+        return new SetOverride(
+                scope,
+                request.getStatusValue() == 0
+                        ? DeclaredInstanceStatus.DRAINING
+                        : RequestFields.overrideStatus(request.getStatus(), request.getStatusValue()),
+                request.getReason(),
+                request.getOwner(),
+                request.getExpiresAfterMillis(),
+                InstanceGroupValidator.exceptions(scope, exceptions),
+                request.getIfAvailable() && !request.getDryRun(),
+                !request.hasExpiresAfterMillis() && scope.findHost().isPresent() ? HOST_LIFETIME.toMillis() : 0);
+    }
+
+    private static ShiftTraffic command(ShiftTrafficRequest request) {
+        if (!request.hasWeight() && !request.hasSharePercent()) {
+            throw new FieldValidationException("share_percent", "", "share_percent or weight");
+        }
+        return new ShiftTraffic(
+                WeightValidator.scope(new WeightScope(
+                        new ServiceKey(request.getNamespace(), request.getService()),
+                        request.getInstanceId(),
+                        request.getSelector())),
+                request.hasWeight() ? WeightValidator.weight(request.getWeight()) : 0,
+                request.hasWeight() ? null : WeightValidator.share(request.getSharePercent()),
+                request.hasReason() ? request.getReason() : null,
+                request.getOwner(),
+                request.hasExpiresAfterMillis() ? request.getExpiresAfterMillis() : null,
+                request.getIfAvailable());
+    }
+
+    private static OverrideScope scope(InstanceGroup group) {
+        return InstanceGroupValidator.scope(new InstanceGroupValidator.Draft(
+                group.getNamespace(),
+                group.getAllNamespaces(),
+                group.getService(),
+                group.getInstanceId(),
+                group.getZone(),
+                group.getHost(),
+                group.getSelector()));
     }
 
     private static void check(
@@ -107,13 +175,13 @@ public final class TrafficOperations {
         if (request != null) {
             InstanceValidator.request("request_id", request);
         }
-        FieldValidator.text("reason", reason == null ? "" : reason, AdminOperations.MAX_REASON_BYTES);
-        FieldValidator.text("owner", owner, AdminOperations.MAX_OWNER_BYTES);
+        FieldValidator.text("reason", reason == null ? "" : reason, OverrideOperations.MAX_REASON_BYTES);
+        FieldValidator.text("owner", owner, OverrideOperations.MAX_OWNER_BYTES);
         FieldValidator.number(
                 "expires_after_millis",
                 lifetimeMillis == null ? 0 : lifetimeMillis,
                 0,
-                AdminOperations.MAX_OVERRIDE_MILLIS);
+                OverrideOperations.MAX_OVERRIDE_MILLIS);
     }
 
     /** A dry run fails too if the feature level is too low for the write. Its denial is audited, because a client stops there. */
@@ -132,16 +200,15 @@ public final class TrafficOperations {
                 });
     }
 
-    private <P> CompletableFuture<Result<P>> write(
-            ApiCaller caller,
-            @Nullable RequestId request,
-            @Nullable Command command,
-            AuthorizedReadView from,
-            P preview) {
-        return command == null
-                ? CompletableFuture.completedFuture(new Result<>(from, preview, null))
-                : submissions
-                        .submit(caller, ApiRequestKind.OVERRULE, WritePriority.LEAVE, request, command)
-                        .thenApply(result -> new Result<>(from, preview, result.position()));
+    /** Returns the header of the write, or that of the previewed view if a dry run has no command. */
+    private CompletableFuture<ResponseHeader> write(
+            ApiCaller caller, @Nullable RequestId id, @Nullable Command command, AuthorizedReadView from) {
+        return command == null ? CompletableFuture.completedFuture(headers.of(from)) : submit(caller, id, command);
+    }
+
+    private CompletableFuture<ResponseHeader> submit(ApiCaller caller, @Nullable RequestId id, Command command) {
+        return submissions
+                .submit(caller, ApiRequestKind.OVERRULE, WritePriority.LEAVE, id, command)
+                .thenApply(result -> headers.of(result.position()));
     }
 }

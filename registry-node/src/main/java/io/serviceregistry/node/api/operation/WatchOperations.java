@@ -1,6 +1,6 @@
 package io.serviceregistry.node.api.operation;
 
-import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
+import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.error.NotServingException.Reason;
 import io.serviceregistry.node.api.error.RevisionInFutureException;
@@ -30,6 +30,7 @@ import io.serviceregistry.node.watch.WatchSlotOwner;
 import io.serviceregistry.node.watch.WatchStartPoint;
 import io.serviceregistry.node.watch.WatchStartPoint.Resume;
 import io.serviceregistry.node.watch.WatchSubscription;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -72,7 +73,7 @@ public final class WatchOperations {
      *
      * @param caller the caller, whose timeout applies only to starting the watch
      * @return a future that completes when the watch has started, or fails like a read, with {@link RevisionInFutureException} or with
-     *     {@code TooManyWatchesException}
+     *     {@code TOO_MANY_WATCHES}
      * @throws FieldValidationException if the query is invalid
      * @throws NotServingException if the caller must use another node
      */
@@ -110,7 +111,7 @@ public final class WatchOperations {
      * Admits a stream whose caller names its services later, and counts it as one watch. The caller must be allowed to discover some service.
      *
      * @param owner notified if the stream loses its slot to another caller
-     * @return a future that fails like a read, or with {@code TooManyWatchesException}
+     * @return a future that fails like a read, or with {@code TOO_MANY_WATCHES}
      * @throws NotServingException if the caller must use another node
      */
     public CompletableFuture<AuthorizedStream> openStream(ApiCaller caller, WatchSlotOwner owner) {
@@ -133,13 +134,14 @@ public final class WatchOperations {
     /** Returns true if an instance matches in each service that is watched by name, or else in the namespace. */
     private static boolean hasInstances(AuthorizedReadView from, WatchFilter filter) {
         CatalogView view = from.view();
-        if (filter.services().isEmpty()) {
-            return from.services(filter.namespace(), "", Integer.MAX_VALUE).stream()
-                    .anyMatch(service -> view.views(service).stream().anyMatch(filter.predicate()));
+        if (!filter.namesServices()) {
+            return from.services(filter.namespace()).stream()
+                    .filter(service -> filter.covers(service.key()))
+                    .anyMatch(service -> view.views(service).stream().anyMatch(filter::matches));
         }
         return filter.services().stream()
                 .allMatch(name -> view.instancesOf(new ServiceKey(filter.namespace(), name)).stream()
-                        .anyMatch(filter.predicate()));
+                        .anyMatch(filter::matches));
     }
 
     /** Returns true if this node may not have applied the revision or the founding id that the caller has seen. */
@@ -166,7 +168,7 @@ public final class WatchOperations {
     }
 
     private static WatchFilter filter(WatchParameters query) {
-        String namespace = InstanceValidator.namespace("namespace", query.namespace());
+        String namespace = InstanceValidator.namespaceSelector("namespace", query.namespace());
         FieldValidator.count("services", query.services().size(), MAX_SERVICES);
         SortedSet<String> services = new TreeSet<>();
         for (int i = 0; i < query.services().size(); i++) {
@@ -177,8 +179,8 @@ public final class WatchOperations {
         return new WatchFilter(
                 namespace,
                 services,
-                instance -> query.filter().includes(instance)
-                        && selector.matches(instance.instance().spec()));
+                instance -> selector.matches(instance.instance().spec()),
+                query.filter()::includes);
     }
 
     private static InstanceSelector selector(WatchParameters query) {
@@ -193,6 +195,9 @@ public final class WatchOperations {
     /** Returns the selected instances of each service that a watch names. The query must already have been validated. */
     public static SortedMap<String, SelectedInstances> explain(CatalogView view, WatchParameters query) {
         WatchFilter filter = filter(query);
+        if (!filter.namesServices()) {
+            return Collections.emptySortedMap();
+        }
         InstanceSelectionCriteria criteria = InstanceSelectionCriteria.of(query.filter(), selector(query));
         SortedMap<String, SelectedInstances> explained = new TreeMap<>();
         filter.services()
@@ -222,10 +227,8 @@ public final class WatchOperations {
 
     /** Cancels all watches if this node's state has diverged, and allows new watches once it is consistent again. */
     public static void onConsistencyCheck(WatchHub hub, Optional<DigestMismatch> found) {
-        found.map(ConsistencyCheckStatus.Divergence::of)
-                .ifPresentOrElse(
-                        divergence ->
-                                hub.closeAll(new NotServingException(Reason.STATE_DIVERGED, divergence.toString())),
-                        hub::reopen);
+        found.ifPresentOrElse(
+                divergence -> hub.closeAll(new NotServingException(Reason.STATE_DIVERGED, divergence.describe())),
+                hub::reopen);
     }
 }

@@ -130,8 +130,17 @@ public final class AdmittedRequest {
                             ? Optional.empty()
                             : access.permissionsOf(identity()));
             cached = found;
+            // Here rather than at admission, because a lagging node may know the token only in a later view.
+            if (found.rights().isPresent()) {
+                recordUse();
+            }
         }
         return found.rights();
+    }
+
+    /** Counts as a use of the caller's token, which must be valid. Streams call it for as long as they are open. */
+    public void recordUse() {
+        auth.tokenUses().onUse(identity());
     }
 
     public boolean isAllowedBy(CatalogView view) {

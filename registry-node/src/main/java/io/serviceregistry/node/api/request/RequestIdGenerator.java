@@ -21,7 +21,8 @@ public final class RequestIdGenerator {
      * @param random must be seeded by the system, so that the client id differs after a restart
      */
     public RequestIdGenerator(String nodeId, RandomGenerator random, ViewPublisher views) {
-        this.clientId = String.format("node:%s:%016x%016x", nodeId, random.nextLong(), random.nextLong());
+        this.clientId = RequestId.ASSIGNED_PREFIX
+                + String.format("%s:%016x%016x", nodeId, random.nextLong(), random.nextLong());
         this.views = views;
     }
 

@@ -2,6 +2,7 @@ package io.serviceregistry.node.api.search;
 
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CaseInsensitiveServiceFinder;
+import io.serviceregistry.node.api.view.TrafficGroup;
 import io.serviceregistry.node.consumer.ConsumerTracker;
 import io.serviceregistry.node.consumer.NodeConsumerReport;
 import io.serviceregistry.node.consumer.NodeConsumerReport.Coverage;
@@ -168,7 +169,7 @@ public record CallGraph(
                 return null;
             }
             HealthCounts counts = new HealthCounts();
-            view.instancesOf(id.key()).forEach(counts::add);
+            TrafficGroup.withStandby(view.instancesOf(id.key())).forEach(counts::add);
             return counts;
         }
     }

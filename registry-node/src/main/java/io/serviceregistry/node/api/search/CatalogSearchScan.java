@@ -2,12 +2,15 @@ package io.serviceregistry.node.api.search;
 
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.TrafficGroup;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
+import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Runs one query over all instances that a caller may discover, in all namespaces. Not thread-safe.
  *
  * <p>There is no index, so writes pay nothing for search. A scan takes time in proportion to the catalog, and must not run on an event
- * loop. It stops after {@link #TIME_LIMIT}, and its memory is proportional to the number of rows that it returns.
+ * loop. It stops after {@link #TIME_LIMIT} or when its caller leaves, and its memory is proportional to the number of rows that it returns.
  */
 public final class CatalogSearchScan {
     static final Duration TIME_LIMIT = Duration.ofSeconds(5);
@@ -180,12 +183,15 @@ public final class CatalogSearchScan {
         for (Service service : visibleServices()) {
             for (InstanceView instance : instancesOf(service)) {
                 if (counted.test(instance)) {
-                    instance.instance().spec().endpoints().stream()
-                            .map(endpoint -> ParsedEndpoint.of(endpoint.uri()).host())
-                            .distinct()
-                            .filter(selected)
-                            .forEach(name ->
-                                    hosts.computeIfAbsent(name, Host::new).add(instance));
+                    List<String> added = new ArrayList<>();
+                    for (Endpoint endpoint : instance.instance().spec().endpoints()) {
+                        String name = ParsedEndpoint.of(endpoint.uri()).host();
+                        boolean fits = hosts.size() <= limit || name.compareTo(hosts.lastKey()) <= 0;
+                        if (fits && !added.contains(name) && selected.test(name)) {
+                            added.add(name);
+                            hosts.computeIfAbsent(name, Host::new).add(instance);
+                        }
+                    }
                 }
                 while (hosts.size() > limit + 1) {
                     hosts.pollLastEntry();
@@ -232,7 +238,11 @@ public final class CatalogSearchScan {
 
     Iterable<InstanceView> instancesOf(Service service) {
         examined++;
-        return () -> untilTimeout(from.view().iterate(service));
+        CatalogView view = from.view();
+        return () -> untilTimeout(
+                view.isPreserved(service.key())
+                        ? TrafficGroup.withStandby(view.views(service)).iterator()
+                        : view.iterate(service));
     }
 
     private <T> Iterator<T> untilTimeout(Iterator<T> all) {
@@ -242,6 +252,7 @@ public final class CatalogSearchScan {
                 if (!all.hasNext()) {
                     return false;
                 }
+                from.requireWaitingCaller();
                 timedOut |= clock.monotonicNanos() - startNanos > TIME_LIMIT.toNanos();
                 return !timedOut;
             }

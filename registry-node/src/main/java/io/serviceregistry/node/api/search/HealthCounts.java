@@ -1,5 +1,6 @@
 package io.serviceregistry.node.api.search;
 
+import io.serviceregistry.node.api.view.TrafficGroup;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
@@ -9,11 +10,11 @@ import java.util.Comparator;
 
 /** The numbers of instances by status, and of failing health checks, in a group of instances. Not thread-safe while it is being filled. */
 public final class HealthCounts {
-    /** Orders groups without a healthy instance first, and then by their numbers of failed, unavailable and warning instances. */
+    /** Orders groups without a live instance first, and then by their numbers of failed, unavailable and warning instances. */
     static final Comparator<HealthCounts> WORST_FIRST = Comparator.<HealthCounts, Boolean>comparing(
-                    counts -> counts.healthy == 0)
+                    counts -> counts.live() == 0)
             .thenComparingInt(counts -> counts.inStatus(EffectiveStatus.DOWN) + counts.inStatus(EffectiveStatus.LAPSED))
-            .thenComparingInt(counts -> counts.total - counts.healthy)
+            .thenComparingInt(counts -> counts.total - counts.live())
             .thenComparingInt(counts -> counts.inStatus(EffectiveStatus.WARN))
             .reversed();
 
@@ -32,14 +33,19 @@ public final class HealthCounts {
     /** Counts all instances of a view. Must not run on an event loop. */
     public static HealthCounts of(CatalogView view) {
         HealthCounts counts = new HealthCounts();
-        view.image().services().values().forEach(service -> view.views(service).forEach(counts::add));
+        view.image()
+                .services()
+                .values()
+                .forEach(
+                        service -> TrafficGroup.withStandby(view.views(service)).forEach(counts::add));
         return counts;
     }
 
+    /** Counts an instance that comes from {@link TrafficGroup#withStandby}. */
     @SuppressWarnings("EnumOrdinal") // the array is never stored or sent
     void add(InstanceView instance) {
         total++;
-        healthy += instance.status().healthy() ? 1 : 0;
+        healthy += instance.isOffered() ? 1 : 0;
         held += instance.preserved() ? 1 : 0;
         overridden += instance.override() == null ? 0 : 1;
         byStatus[instance.status().ordinal()]++;
@@ -53,9 +59,14 @@ public final class HealthCounts {
         return total;
     }
 
-    /** Returns the number of instances that are UP or WARN, like the service summaries of the API. Excludes the held ones. */
+    /** Returns the number of instances that get calls, like the service summaries of the API. */
     public int healthy() {
         return healthy;
+    }
+
+    /** Returns the number of instances that are UP or WARN. The other healthy ones are held. */
+    public int live() {
+        return inStatus(EffectiveStatus.UP) + inStatus(EffectiveStatus.WARN);
     }
 
     /** Returns the number of expired instances that self-preservation retains. */

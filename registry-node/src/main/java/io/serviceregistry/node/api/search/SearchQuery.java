@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.catalog.InstanceView;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -134,10 +135,20 @@ public final class SearchQuery {
                     (covers(Field.SERVICE) && accepts(spec.key().service().service()))
                             || (covers(Field.ID) && accepts(spec.key().instanceId()))
                             || (covers(Field.ZONE) && accepts(spec.zone()))
-                            || spec.tags().stream().anyMatch(this::matchesTag)
-                            || spec.endpoints().stream().anyMatch(this::matchesEndpoint)
-                            || spec.metadata().entrySet().stream().anyMatch(this::matchesMetadata);
+                            || any(spec.tags(), this::matchesTag)
+                            || any(spec.endpoints(), this::matchesEndpoint)
+                            || any(spec.metadata().entrySet(), this::matchesMetadata);
             };
+        }
+
+        /** A stream for each field of each instance would take longer than the comparisons. */
+        private static <T> boolean any(Iterable<T> values, Predicate<T> matches) {
+            for (T value : values) {
+                if (matches.test(value)) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         boolean matchesTag(String tag) {

@@ -39,8 +39,8 @@ public record ServiceHealth(
         return lastChanged == null ? 0 : lastChanged.modifiedRevision();
     }
 
-    /** Returns the lost instances as a fraction of the lost and the healthy ones. */
+    /** Returns the lost instances as a fraction of the lost and the live ones. */
     double lostShare() {
-        return (double) losses.lost() / Math.max(1, losses.lost() + counts.healthy());
+        return (double) losses.lost() / Math.max(1, losses.lost() + counts.live());
     }
 }

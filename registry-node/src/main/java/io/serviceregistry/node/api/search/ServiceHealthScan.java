@@ -143,7 +143,8 @@ public final class ServiceHealthScan {
         List<ServiceHealth> found = scan(
                 key -> key.namespace().equals(namespace)
                         && (from.view().sizeOf(key) > 0
-                                || outages.causes().get(key) == UnavailableService.Cause.REMOVED),
+                                || UnavailableService.Cause.isEmptyService(
+                                        outages.causes().get(key))),
                 each -> true);
         from.requireKnown(() -> !found.isEmpty());
         Result<ServiceHealth> all = new Result<>(found, found.size(), examined, catalog.timedOut());
@@ -159,7 +160,7 @@ public final class ServiceHealthScan {
     /** Returns the unavailable services without instances whose last instance matches a query, sorted by name. */
     public Result<ServiceHealth> removed(SearchQuery query) {
         return first(scan(
-                key -> outages.causes().get(key) == UnavailableService.Cause.REMOVED,
+                key -> UnavailableService.Cause.isEmptyService(outages.causes().get(key)),
                 each -> query.matches(Objects.requireNonNull(each.lastRemoval()))));
     }
 
@@ -204,7 +205,7 @@ public final class ServiceHealthScan {
             allLosses.add(instance);
             zone(instance.zone()).losses().add(instance);
         }
-        ChangeHistoryRecord removal = outages.lastRemovals().get(key);
+        ChangeHistoryRecord removal = outages.lastRemoval(key);
         boolean isLatest =
                 removal != null && (lastChanged == null || removal.revision() >= lastChanged.modifiedRevision());
         return new ServiceHealth(
@@ -231,7 +232,7 @@ public final class ServiceHealthScan {
                 .map(each -> each.change().number())
                 .collect(Collectors.toSet());
         SortedMap<Long, Minute> minutes = new TreeMap<>();
-        for (ChangeHistoryRecord change : from.view().image().history().values()) {
+        for (ChangeHistoryRecord change : outages.history().losses()) {
             if (LostInstance.isLoss(change) && change.wallMillis() > sinceWallMillis && isVisible(change)) {
                 long start = change.wallMillis() - change.wallMillis() % MINUTE_MILLIS;
                 minutes.merge(

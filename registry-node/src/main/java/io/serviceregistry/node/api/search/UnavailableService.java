@@ -1,5 +1,6 @@
 package io.serviceregistry.node.api.search;
 
+import io.serviceregistry.node.api.incident.HistoryIndex;
 import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
@@ -11,11 +12,10 @@ import io.serviceregistry.node.core.view.CatalogView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A service for which a lookup finds no healthy instance. Derived from the replicated state, so all nodes report the same services, also
@@ -27,6 +27,8 @@ public record UnavailableService(ServiceKey key, Cause cause) {
 
     /** The reason why a service is unavailable, most urgent first. */
     public enum Cause {
+        /** The last instance was deregistered as crashed. */
+        CRASHED,
         /** At least one instance has failed, has expired or is still starting. */
         UNHEALTHY,
         /** The registry removed the last instance, because of an expired lease or a critical check. */
@@ -35,12 +37,17 @@ public record UnavailableService(ServiceKey key, Cause cause) {
         DRAINED,
 
         /** Every instance is draining, out of service, or was drained by name. */
-        MAINTENANCE
+        MAINTENANCE;
+
+        /** Returns true if the service has no instance left. */
+        static boolean isEmptyService(@Nullable Cause cause) {
+            return cause == CRASHED || cause == REMOVED;
+        }
     }
 
     /**
-     * Returns the unavailable services of this cluster's own namespaces, sorted by cause and name. Reads the whole change history, and each
-     * service up to its first healthy instance, so it must not run on an event loop.
+     * Returns the unavailable services of this cluster's own namespaces, sorted by cause and name. Reads each service up to
+     * its first healthy instance, so it must not run on an event loop.
      */
     public static List<UnavailableService> listIn(CatalogView view, long wallMillis) {
         List<UnavailableService> found = new ArrayList<>();
@@ -48,16 +55,13 @@ public record UnavailableService(ServiceKey key, Cause cause) {
             findCause(view.iterate(service), view.image().overrides().containsKey(OverrideScope.of(service.key())))
                     .ifPresent(cause -> found.add(new UnavailableService(service.key(), cause)));
         }
-        Map<ServiceKey, ChangeHistoryRecord> lastChanges = new HashMap<>();
-        view.image()
-                .history()
-                .values()
-                .forEach(change -> lastChanges.put(change.key().service(), change));
-        lastChanges.forEach((service, last) -> {
-            if (last.reason() == ChangeReason.EXPIRED
+        HistoryIndex.of(view).services().forEach((service, changes) -> {
+            ChangeHistoryRecord last = changes.last();
+            boolean crashed = last.trace().crashed() && last.trace().lost();
+            if ((crashed || last.reason() == ChangeReason.EXPIRED)
                     && view.sizeOf(service) == 0
                     && wallMillis - last.wallMillis() < MAX_REMOVED_AGE.toMillis()) {
-                found.add(new UnavailableService(service, Cause.REMOVED));
+                found.add(new UnavailableService(service, crashed ? Cause.CRASHED : Cause.REMOVED));
             }
         });
         return found.stream()

@@ -18,6 +18,17 @@ public final class FieldValidator {
         return checked(field, value, 0, max, FieldValidator::isNameCharacter, "[A-Za-z0-9._-]");
     }
 
+    /** Validates a name that is one label of a DNS name, and that no other spelling equals there. */
+    static String lowerCaseLabel(String field, String value) {
+        return checked(
+                field,
+                value,
+                1,
+                63,
+                each -> isNameCharacter(each) && each != '.' && !Character.isUpperCase(each),
+                "[a-z0-9_-]");
+    }
+
     /** Validates 1..max bytes of visible ASCII, without spaces or control characters. */
     public static String visible(String field, String value, int max) {
         return checked(field, value, 1, max, FieldValidator::isVisible, "visible ASCII");

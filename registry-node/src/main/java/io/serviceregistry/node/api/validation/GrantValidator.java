@@ -3,6 +3,7 @@ package io.serviceregistry.node.api.validation;
 import io.serviceregistry.internal.GrantSyntax;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.auth.TokenFormat;
+import io.serviceregistry.node.core.access.RotateToken;
 import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -10,6 +11,7 @@ import io.serviceregistry.node.core.permission.CallerIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Validates the fields of a permission grant. Each method returns the normalized value or throws {@link FieldValidationException}. */
 public final class GrantValidator {
@@ -25,11 +27,26 @@ public final class GrantValidator {
         if (requested.note() != null) {
             FieldValidator.text("note", withoutSecret("note", requested.note()), GrantSyntax.MAX_NOTE_BYTES);
         }
-        if (requested.expiresAfterMillis() != null) {
-            FieldValidator.number("expires_after_millis", requested.expiresAfterMillis(), 0, MAX_MILLIS);
-        }
+        lifetime(requested.expiresAfterMillis());
         return new SetGrant(
                 who, rules, requested.note(), requested.expiresAfterMillis(), hash(who, requested.tokenHash()));
+    }
+
+    public static RotateToken rotation(RotateToken requested) {
+        String who = who(requested.principal());
+        if (!who.startsWith(CallerIdentity.TOKEN_PREFIX)) {
+            throw new FieldValidationException("who", who, "token:NAME");
+        }
+        FieldValidator.number("overlap_millis", requested.overlapMillis(), 0, MAX_MILLIS);
+        lifetime(requested.expiresAfterMillis());
+        return new RotateToken(
+                who, hash(who, requested.tokenHash()), requested.overlapMillis(), requested.expiresAfterMillis());
+    }
+
+    private static void lifetime(@Nullable Long millis) {
+        if (millis != null) {
+            FieldValidator.number("expires_after_millis", millis, 0, MAX_MILLIS);
+        }
     }
 
     public static String who(String who) {
@@ -57,9 +74,12 @@ public final class GrantValidator {
         if (rule.verbs().isEmpty()) {
             throw FieldValidationException.describing(path + ".verbs", "none", "at least one");
         }
-        if (rule.verbs().contains(AccessVerb.ADMIN)
-                && !(rule.namespace().equals(AccessRule.ALL) && rule.service().equals(AccessRule.ALL))) {
-            throw new FieldValidationException(path + ".verbs", "ADMIN", "ADMIN with namespace * and service * alone");
+        if (!GrantSyntax.hasValidScope(
+                rule.verbs().contains(AccessVerb.ADMIN),
+                rule.verbs().contains(AccessVerb.BACKUP),
+                rule.namespace(),
+                rule.service())) {
+            throw new FieldValidationException(path + ".verbs", rule.toString(), GrantSyntax.SCOPE_SYNTAX);
         }
         return rule;
     }

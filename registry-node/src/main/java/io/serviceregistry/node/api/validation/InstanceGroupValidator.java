@@ -29,13 +29,18 @@ public final class InstanceGroupValidator {
 
     private InstanceGroupValidator() {}
 
-    /** Returns the canonical scope. An instance, a service or a zone has the same one as in the API of single overrides. */
+    /**
+     * Returns the canonical scope. An instance, a service or a zone has the same one as in the API of single overrides. A host or zone
+     * without a namespace and a service is meant as a whole, and covers all namespaces.
+     */
     public static OverrideScope scope(Draft draft) {
         if (draft.allNamespaces() && !(draft.namespace() + draft.service()).isEmpty()) {
             throw new FieldValidationException(
                     "group.all_namespaces", "true", "false if a namespace or service is given");
         }
-        String namespace = draft.allNamespaces()
+        boolean everywhere = draft.allNamespaces()
+                || ((draft.namespace() + draft.service()).isEmpty() && !(draft.host() + draft.zone()).isEmpty());
+        String namespace = everywhere
                 ? InstanceGroup.ALL_NAMESPACES
                 : InstanceValidator.namespace("group.namespace", draft.namespace());
         String service =
@@ -56,7 +61,7 @@ public final class InstanceGroupValidator {
             throw new FieldValidationException(
                     "group.instance_id", draft.instanceId(), "empty if a zone, host or selector is given");
         }
-        return (service + host + selector).isEmpty() && !draft.allNamespaces()
+        return (service + host + selector).isEmpty() && !everywhere
                 ? OverrideScope.of(new ZoneKey(namespace, zone))
                 : new InstanceGroup(namespace, service, host, zone, new StoredSelector(selector));
     }

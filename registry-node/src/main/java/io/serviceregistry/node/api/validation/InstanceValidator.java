@@ -1,5 +1,6 @@
 package io.serviceregistry.node.api.validation;
 
+import io.serviceregistry.internal.InstanceSanitizer;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
@@ -9,10 +10,12 @@ import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.ServiceWeights;
 import io.serviceregistry.node.core.catalog.ZoneKey;
+import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.view.NamespaceSelector;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +30,7 @@ import java.util.stream.Stream;
  */
 public final class InstanceValidator {
     public static final int MAX_NAME_BYTES = 255;
-    public static final int MAX_SHORT_NAME_BYTES = 64;
+    public static final int MAX_SHORT_NAME_BYTES = InstanceSanitizer.MAX_SHORT_NAME_BYTES;
     public static final int MAX_WEIGHT = ServiceWeights.MAX_WEIGHT;
     public static final long DEFAULT_TTL_MILLIS = 15_000;
     public static final long MIN_TTL_MILLIS = 1_000;
@@ -35,13 +38,15 @@ public final class InstanceValidator {
     public static final long DEFAULT_REMOVE_AFTER_MILLIS = 60_000;
     static final long MAX_REMOVE_AFTER_MILLIS = 604_800_000;
     static final int MAX_ENDPOINTS = 16;
-    static final int MAX_METADATA = 64;
-    static final int MAX_METADATA_KEY_BYTES = 128;
-    static final int MAX_METADATA_BYTES = 8_192;
-    static final int MAX_TAGS = 64;
-    static final int MAX_TAG_BYTES = 128;
+    static final int MAX_METADATA = InstanceSanitizer.MAX_METADATA;
+    static final int MAX_METADATA_KEY_BYTES = InstanceSanitizer.MAX_METADATA_KEY_BYTES;
+    static final int MAX_METADATA_BYTES = InstanceSanitizer.MAX_METADATA_BYTES;
+    static final int MAX_TAGS = InstanceSanitizer.MAX_TAGS;
+    static final int MAX_TAG_BYTES = InstanceSanitizer.MAX_TAG_BYTES;
+    static final int MAX_EXCLUSIVE_TAGS = 8;
     public static final int MAX_CHECKS = 16;
     static final int MAX_OUTPUT_BYTES = 1_024;
+    static final int MAX_REASON_CHARACTERS = 255;
     public static final String DEFAULT_NAMESPACE = "default";
 
     private InstanceValidator() {}
@@ -90,6 +95,9 @@ public final class InstanceValidator {
                 .tags(tags(path + ".tags", submitted.tags()))
                 .checks(checks(path + ".checks", checks))
                 .build();
+        if (!spec.exclusive().isEmpty()) {
+            exclusiveTags(path, spec);
+        }
         endpoints(path + ".endpoints", spec.endpoints());
         metadata(path + ".metadata", spec.metadata());
         FieldValidator.optionalName(path + ".zone", spec.zone(), MAX_SHORT_NAME_BYTES);
@@ -135,6 +143,24 @@ public final class InstanceValidator {
                 report.status(),
                 FieldValidator.text("output", report.output(), MAX_OUTPUT_BYTES),
                 report.probe() == null ? null : ProbeValidator.probe("probe", report.probe()));
+    }
+
+    /** Validates a deregistration. Shortens and cleans its reason, because a rejection would keep a dead instance registered. */
+    public static DeregisterInstance deregistration(DeregisterInstance given) {
+        StringBuilder reason = new StringBuilder();
+        if (given.hasReason()) {
+            given.reason()
+                    .codePoints()
+                    .limit(MAX_REASON_CHARACTERS)
+                    .map(each ->
+                            Character.isISOControl(each) || Character.getType(each) == Character.SURROGATE ? ' ' : each)
+                    .forEach(reason::appendCodePoint);
+        }
+        return new DeregisterInstance(
+                key("key", given.key()),
+                leaseId("lease_id", given.leaseId()),
+                reason.toString().strip(),
+                given.crashed());
     }
 
     /** Validates an optional lease id, where 0 means absent. */
@@ -195,6 +221,14 @@ public final class InstanceValidator {
         return tags;
     }
 
+    private static void exclusiveTags(String path, InstanceSpec spec) {
+        List<String> claimed = spec.exclusive().claimed();
+        FieldValidator.count(path + ".exclusive_tags", claimed.size(), MAX_EXCLUSIVE_TAGS);
+        claimed.forEach(tag -> FieldValidator.lowerCaseLabel(path + ".exclusive_tags", tag));
+        spec.exclusive().withheld().forEach(tag -> FieldValidator.visible(path + ".withheld_tags", tag, MAX_TAG_BYTES));
+        FieldValidator.count(path + ".tags", spec.requestedTags().size(), MAX_TAGS);
+    }
+
     private static List<HealthCheck> checks(String path, List<HealthCheck> checks) {
         if (checks.isEmpty()) {
             return List.of();
@@ -231,5 +265,10 @@ public final class InstanceValidator {
             FieldValidator.text(path + ".document", origin.document(), ProtocolSpecificData.MAX_DOCUMENT_BYTES);
         }
         return origin;
+    }
+
+    /** Like {@link #namespace}, but also accepts {@link NamespaceSelector#ALL}. */
+    public static String namespaceSelector(String field, String selector) {
+        return NamespaceSelector.isAll(selector) ? selector : namespace(field, selector);
     }
 }

@@ -11,4 +11,9 @@ public final class PageSize {
     public static int of(long requested) {
         return FieldValidator.number("page_size", requested, 0, MAX) == 0 ? DEFAULT : (int) requested;
     }
+
+    /** Like {@link #of}, for the unsigned field of a request. */
+    public static int ofField(int requested) {
+        return of(Integer.toUnsignedLong(requested));
+    }
 }

@@ -1,13 +1,14 @@
 package io.serviceregistry.node.api.validation;
 
-import io.serviceregistry.internal.Certificates;
 import io.serviceregistry.internal.TokenExtractor;
+import io.serviceregistry.internal.tls.PemBlock;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.core.federation.SetRemote;
+import java.io.EOFException;
 import java.security.cert.CertificateException;
 import java.util.Base64;
 import java.util.LinkedHashSet;
@@ -202,15 +203,12 @@ public final class RemoteValidator {
         }
         requireAtMost("remote.ca_pem", given, MAX_CA_BYTES);
         StringBuilder pem = new StringBuilder();
-        for (int begin = given.indexOf(BEGIN); begin >= 0; begin = given.indexOf(BEGIN, begin + 1)) {
-            int end = given.indexOf(END, begin + BEGIN.length());
-            if (end < 0) {
-                throw FieldValidationException.describing(
-                        "remote.ca_pem", "a certificate without its END line", CA_RULE);
+        try {
+            for (PemBlock block : PemBlock.findAll(given, "CERTIFICATE")) {
+                pem.append(BEGIN + '\n').append(certificate(block)).append('\n' + END + '\n');
             }
-            pem.append(BEGIN + '\n')
-                    .append(certificate(given.substring(begin + BEGIN.length(), end)))
-                    .append('\n' + END + '\n');
+        } catch (EOFException e) {
+            throw FieldValidationException.describing("remote.ca_pem", "a certificate without its END line", CA_RULE);
         }
         if (pem.isEmpty() && !given.isBlank()) {
             throw FieldValidationException.describing(
@@ -219,10 +217,9 @@ public final class RemoteValidator {
         return requireAtMost("remote.ca_pem", pem.toString(), MAX_CA_BYTES);
     }
 
-    private static String certificate(String body) {
+    private static String certificate(PemBlock block) {
         try {
-            byte[] der = Certificates.parse(Base64.getDecoder().decode(Certificates.base64(body)))
-                    .getEncoded();
+            byte[] der = block.certificate().getEncoded();
             return Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
         } catch (CertificateException | RuntimeException e) {
             throw FieldValidationException.describing("remote.ca_pem", "a malformed certificate", CA_RULE);

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.api.view;
 
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.api.cluster.ViewFreshness;
 import io.serviceregistry.node.api.error.NotServingException;
@@ -8,15 +9,21 @@ import io.serviceregistry.node.consumer.ConsumerProtocol;
 import io.serviceregistry.node.consumer.ConsumerTracker;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.core.view.NamespaceSelector;
+import io.serviceregistry.node.error.ApiException;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +55,23 @@ public record AuthorizedReadView(
         return new AuthorizedReadView(view, OptionalLong.empty(), ticket.require(view));
     }
 
+    /** Returns the error for an instance that this view lacks. Like the header of a successful response, it identifies the state that was read. */
+    public ApiException instanceNotFound(InstanceKey key) {
+        Map<String, String> metadata = new LinkedHashMap<>();
+        metadata.put("revision", Long.toString(state().revision()));
+        metadata.put("log_index", Long.toString(state().logIndex()));
+        ageMillis().ifPresent(age -> metadata.put("age_millis", Long.toString(age)));
+        return new ApiException(ErrorCode.INSTANCE_NOT_FOUND, "no instance " + key, metadata);
+    }
+
+    /** Throws if the request has ended. Work that may read the whole catalog calls this, so that it does not delay waiting callers. */
+    public void requireWaitingCaller() {
+        if (ticket != null && ticket.caller().ended().getAsBoolean()) {
+            throw new ApiException(
+                    ErrorCode.OVERLOADED, "the request ended before this node had finished reading the catalog");
+        }
+    }
+
     /** Lists the caller as a consumer of a service, which need not exist, if it may discover that service. */
     public void recordRead(ServiceKey service) {
         if (ticket != null && isRecorded(ticket) && !service.service().isEmpty() && permissions.canDiscover(service)) {
@@ -55,14 +79,12 @@ public record AuthorizedReadView(
         }
     }
 
-    /** Lists the caller as a possible consumer of every service that it may discover in a namespace. */
+    /** Lists the caller as a possible consumer of every service that it may discover in the namespaces of a selector. */
     public void recordNamespaceRead(String namespace) {
         if (ticket != null && isRecorded(ticket)) {
-            ticket.consumers()
-                    .recordRead(
-                            new ServiceKey(namespace, ConsumerTracker.ALL_SERVICES),
-                            ticket.asConsumerOf(origin.remoteName()),
-                            this);
+            for (ServiceKey all : wholeNamespaces(namespace)) {
+                ticket.consumers().recordRead(all, ticket.asConsumerOf(origin.remoteName()), this);
+            }
         }
     }
 
@@ -76,8 +98,12 @@ public record AuthorizedReadView(
             return () -> {};
         }
         List<ServiceKey> keys = services.isEmpty()
-                ? List.of(new ServiceKey(namespace, ConsumerTracker.ALL_SERVICES))
-                : services.stream().map(name -> new ServiceKey(namespace, name)).toList();
+                ? wholeNamespaces(namespace)
+                : visibleNamespaces(namespace)
+                        .flatMap(each -> services.stream().map(name -> new ServiceKey(each, name)))
+                        .filter(key -> !NamespaceSelector.isAll(namespace)
+                                || (view.sizeOf(key) > 0 && permissions.canDiscover(key)))
+                        .toList();
         return ticket.consumers().recordWatch(keys, ticket.asConsumerOf(origin.remoteName()), this);
     }
 
@@ -94,6 +120,11 @@ public record AuthorizedReadView(
     /** Returns up to {@code limit} services of a namespace that the caller may see, starting after the given name. */
     public List<Service> services(String namespace, String after, int limit) {
         return view.services(namespace, after, limit, permissions::canDiscover);
+    }
+
+    /** Returns all services of a {@link NamespaceSelector} that the caller may see, sorted. */
+    public List<Service> services(String selector) {
+        return view.servicesAfter(selector, null, Integer.MAX_VALUE, permissions::canDiscover);
     }
 
     /** Returns true if the view comes from the disk of a restarted node, and no majority has confirmed it. */
@@ -132,6 +163,20 @@ public record AuthorizedReadView(
         return lapsesAtMillis == Lease.NO_DEADLINE
                 ? OptionalLong.empty()
                 : OptionalLong.of(Math.max(0, lapsesAtMillis - view.image().timeMillis()));
+    }
+
+    private List<ServiceKey> wholeNamespaces(String selector) {
+        return visibleNamespaces(selector)
+                .map(namespace -> new ServiceKey(namespace, ConsumerTracker.ALL_SERVICES))
+                .toList();
+    }
+
+    private Stream<String> visibleNamespaces(String selector) {
+        return NamespaceSelector.isAll(selector)
+                ? view.namespaces()
+                        .filter(namespace -> NamespaceSelector.covers(selector, namespace)
+                                && !permissions.visiblePatterns(namespace).isEmpty())
+                : Stream.of(selector);
     }
 
     private static boolean isRecorded(AdmittedRequest request) {

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Eviction approximates LRU with the second-chance algorithm: the oldest entry is evicted, unless it was read since it was last
  * considered. The {@link CacheSweeper} also removes unused entries, so that they do not retain old views.
+ *
+ * <p>Caffeine is not used, because this cache is on the read path. On one thread and with the same bound on weight, Caffeine 3.3 took twice
+ * the CPU time for a hit and three times for a miss that evicts, and more with expiry, which reads the clock on each access.
  */
 public final class BoundedCache<K, V> implements CacheSweeper.Sweepable {
 

@@ -5,6 +5,7 @@ import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.error.WrongClusterException;
 import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.core.access.Permissions;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
@@ -12,6 +13,7 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.watch.WatchAuthorizer;
 import io.serviceregistry.node.watch.WatchFilter;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -40,8 +42,8 @@ public final class CallerWatchAuthorizer implements WatchAuthorizer {
 
     /** Returns the permissions that a watch needs. Each named service needs its own, so a denial never looks like an empty service. */
     public static RequiredPermission[] needs(WatchFilter requested) {
-        Stream<AccessScope> scopes = requested.services().isEmpty()
-                ? Stream.of(AccessScope.anyServiceIn(requested.namespace()))
+        Stream<AccessScope> scopes = !requested.namesServices()
+                ? Stream.of(AccessScope.ofList(requested.namespace()))
                 : requested.services().stream().map(service -> new AccessScope(requested.namespace(), service));
         return scopes.map(scope -> RequiredPermission.of(AccessVerb.DISCOVER, scope))
                 .toArray(RequiredPermission[]::new);
@@ -54,9 +56,10 @@ public final class CallerWatchAuthorizer implements WatchAuthorizer {
                         requested.namespace(),
                         requested.services(),
                         requested
-                                .predicate()
+                                .selector()
                                 .and(each -> initialPermissions.canDiscover(
-                                        each.instance().key().service())))
+                                        each.instance().key().service())),
+                        requested.health())
                 : requested;
     }
 
@@ -70,6 +73,11 @@ public final class CallerWatchAuthorizer implements WatchAuthorizer {
     @Override
     public String caller() {
         return ticket.nameOrAddress();
+    }
+
+    @Override
+    public Predicate<ServiceKey> visibleIn(CatalogView view) {
+        return ticket.findPermissions(view).orElse(Permissions.NONE)::canDiscover;
     }
 
     @Override
@@ -92,6 +100,7 @@ public final class CallerWatchAuthorizer implements WatchAuthorizer {
             return Optional.of(AuthorizationException.permissionsChanged(ticket.identity()));
         }
         checkedAtRevision = revision;
+        ticket.recordUse();
         if (newest.image().timeMillis() - trackedAtMillis >= TRACK_INTERVAL_MILLIS) {
             trackedAtMillis = newest.image().timeMillis();
             ticket.trackMissing(newest, ticket.needs());
@@ -108,6 +117,6 @@ public final class CallerWatchAuthorizer implements WatchAuthorizer {
     }
 
     private boolean watchesNamespace() {
-        return requested.services().isEmpty();
+        return !requested.namesServices();
     }
 }

@@ -44,6 +44,6 @@ public interface CatalogReadSource {
     /** Returns false while this catalog and data derived from it must not be used, as when the node's state has diverged. */
     boolean isAvailable();
 
-    /** Adds a listener that runs when {@link #isAvailable} may have changed. It must not block or throw. */
-    void onAvailabilityChange(Runnable listener);
+    /** Adds a listener that runs when {@link #isAvailable} may have changed. It must not block or throw. The returned task removes it. */
+    Runnable onAvailabilityChange(Runnable listener);
 }

@@ -17,13 +17,18 @@ public record FailoverCandidates(List<AuthorizedReadView> views, long maxLocalAg
     /** Healthy instances of a service in one cluster. */
     public record Group(AuthorizedReadView from, List<InstanceView> healthy) {}
 
-    /** The number of healthy instances of a service in one cluster, without and with those that self-preservation retains. */
-    public record HealthyCount(int live, int all) {
+    /** The number of live instances of a service in one cluster, and of its healthy ones, which are the retained ones if none is live. */
+    public record HealthyCount(int live, int healthy) {
         public static final HealthyCount NONE = new HealthyCount(0, 0);
 
-        private static HealthyCount of(List<InstanceView> healthy) {
-            return new HealthyCount(
-                    (int) healthy.stream().filter(each -> !each.preserved()).count(), healthy.size());
+        static HealthyCount of(int live, int retained) {
+            return new HealthyCount(live, live > 0 ? live : retained);
+        }
+
+        private static HealthyCount of(List<InstanceView> offered) {
+            int retained =
+                    (int) offered.stream().filter(InstanceView::preserved).count();
+            return of(offered.size() - retained, retained);
         }
     }
 
@@ -67,7 +72,7 @@ public record FailoverCandidates(List<AuthorizedReadView> views, long maxLocalAg
                     continue;
                 }
                 foundLive = count.live() > 0;
-                int size = tier.isLive() ? count.live() : count.all();
+                int size = tier.isLive() ? count.live() : count.healthy();
                 if (size >= Math.max(1, minHealthy)) {
                     return from;
                 }
@@ -102,10 +107,8 @@ public record FailoverCandidates(List<AuthorizedReadView> views, long maxLocalAg
         if (!includes(Tier.LOCAL_LIVE, from) && !includes(Tier.MIRROR_LIVE, from)) {
             return healthy;
         }
-        boolean preservedLast = healthy.stream().allMatch(InstanceView::preserved)
-                || TrafficRule.excludesPreserved(healthy, InstanceView::preserved);
         return healthy.stream()
-                .filter(each -> tier.isLive() != (preservedLast && each.preserved()))
+                .filter(each -> tier.isLive() != each.preserved())
                 .toList();
     }
 

@@ -27,4 +27,17 @@ public record ResultPage<T>(AuthorizedReadView from, List<T> items, String nextP
         }
         return new ResultPage<>(from, items, "");
     }
+
+    /** Like {@link #of}, for items of any size. Rejects an empty page if the node cannot know that the list is empty. */
+    public static <T> ResultPage<T> first(
+            AuthorizedReadView from, Stream<T> all, int size, Function<T, String> tokenAfter) {
+        ResultPage<T> page = of(from, all, size, item -> true, tokenAfter);
+        from.requireKnown(() -> !page.items().isEmpty());
+        return page;
+    }
+
+    /** Returns the converted items. */
+    public <R> List<R> map(Function<T, R> mapper) {
+        return items.stream().map(mapper).toList();
+    }
 }

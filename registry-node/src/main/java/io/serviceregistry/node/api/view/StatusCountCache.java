@@ -1,6 +1,7 @@
 package io.serviceregistry.node.api.view;
 
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.EnumMap;
@@ -17,31 +18,48 @@ public final class StatusCountCache {
     /** A smaller service is counted about as fast as it is looked up. */
     private static final int MIN_CACHED_INSTANCES = 12;
 
+    /**
+     * The instance counts of a service.
+     *
+     * @param byStatus omits the statuses that no instance has
+     * @param healthy the number of instances that get calls
+     */
+    public record Counts(Map<EffectiveStatus, Integer> byStatus, int healthy) {}
+
     private record Key(String remoteName, ServiceKey service) {}
 
     private final InstanceRowCache<Key, EffectiveStatus> cache = new InstanceRowCache<>(MAX_BYTES, key -> 0);
 
-    /** Returns the counts of the statuses that at least one instance has. The service must come from the given view. */
-    public Map<EffectiveStatus, Integer> of(AuthorizedReadView from, Service service) {
+    /** Returns the counts of a service, which must come from the given view. */
+    public Counts of(AuthorizedReadView from, Service service) {
         Map<EffectiveStatus, Integer> counts = new EnumMap<>(EffectiveStatus.class);
+        int retained = 0;
         if (service.instances().size() < MIN_CACHED_INSTANCES || from.view().size() > MAX_CATALOG_SIZE) {
-            from.view().views(service).forEach(instance -> counts.merge(instance.status(), 1, Integer::sum));
-            return counts;
+            for (InstanceView instance : from.view().views(service)) {
+                counts.merge(instance.status(), 1, Integer::sum);
+                retained += instance.isRetained() ? 1 : 0;
+            }
+        } else {
+            InstanceRows<EffectiveStatus> rows = cache.get(
+                    new Key(from.origin().remoteName(), service.key()),
+                    from.view(),
+                    service.key(),
+                    StatusCountCache::row);
+            for (Object group : rows.groups()) {
+                if (group instanceof EffectiveStatus status) {
+                    counts.put(status, rows.count(status));
+                }
+            }
+            retained = rows.count(TrafficGroup.PRESERVED);
         }
-        InstanceRows<EffectiveStatus> rows = cache.get(
-                new Key(from.origin().remoteName(), service.key()),
-                from.view(),
-                service.key(),
-                instance -> Optional.of(new InstanceRows.Row<>(instance.status(), List.of(instance.status()), 0)));
-        rows.groups().forEach(status -> counts.put((EffectiveStatus) status, rows.count(status)));
-        return counts;
+        int live = counts.getOrDefault(EffectiveStatus.UP, 0) + counts.getOrDefault(EffectiveStatus.WARN, 0);
+        return new Counts(
+                counts, FailoverCandidates.HealthyCount.of(live, retained).healthy());
     }
 
-    /** Returns the number of instances with a healthy status. */
-    public static int healthy(Map<EffectiveStatus, Integer> counts) {
-        return counts.entrySet().stream()
-                .filter(count -> count.getKey().healthy())
-                .mapToInt(Map.Entry::getValue)
-                .sum();
+    private static Optional<InstanceRows.Row<EffectiveStatus>> row(InstanceView instance) {
+        EffectiveStatus status = instance.status();
+        List<?> groups = instance.isRetained() ? List.of(status, TrafficGroup.PRESERVED) : List.of(status);
+        return Optional.of(new InstanceRows.Row<>(status, groups, 0));
     }
 }

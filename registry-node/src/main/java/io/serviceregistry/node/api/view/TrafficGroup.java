@@ -8,7 +8,7 @@ import java.util.List;
 public enum TrafficGroup {
     /** Healthy, with a valid lease. */
     LIVE,
-    /** Expired, and healthy only because self-preservation retains it. */
+    /** Expired and retained by self-preservation, and so healthy only if no instance is {@link #LIVE}. */
     PRESERVED,
     UNHEALTHY;
 
@@ -27,21 +27,30 @@ public enum TrafficGroup {
         return of(instance) == PRESERVED ? new InstanceView(instance.instance(), instance.override(), false) : instance;
     }
 
+    /** Returns the instances of one service that match a query, with the retained ones on standby if another one is live. */
+    public static List<InstanceView> withStandby(List<InstanceView> matching) {
+        return matching.stream().anyMatch(InstanceView::preserved)
+                        && matching.stream().anyMatch(InstanceView::isKnownAlive)
+                ? matching.stream().map(each -> each.besideLive(true)).toList()
+                : matching;
+    }
+
     /** Counts the healthy instances of the services that one query reads. */
     public static FailoverCandidates.HealthyCount count(List<? extends InstanceRows<?>> services) {
-        int live = 0;
-        int preserved = 0;
-        for (InstanceRows<?> rows : services) {
-            live += rows.count(LIVE);
-            preserved += rows.count(PRESERVED);
-        }
-        return new FailoverCandidates.HealthyCount(live, live + preserved);
+        return FailoverCandidates.HealthyCount.of(count(services, LIVE), count(services, PRESERVED));
     }
 
     /** Returns true if the services have preserved instances that receive no traffic. */
     public static boolean excludesPreserved(List<? extends InstanceRows<?>> services) {
-        FailoverCandidates.HealthyCount count = count(services);
-        return TrafficRule.excludesPreserved(count.live(), count.all());
+        return count(services, PRESERVED) > 0 && count(services, LIVE) > 0;
+    }
+
+    private static int count(List<? extends InstanceRows<?>> services, TrafficGroup group) {
+        int count = 0;
+        for (InstanceRows<?> rows : services) {
+            count += rows.count(group);
+        }
+        return count;
     }
 
     /** Returns the rows that receive traffic. All given rows must be healthy. Those of a single service are not copied. */

@@ -41,7 +41,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param scans computes previews, explanations and histories, which may read the whole catalog
  * @param backups streams up to two backups, each as fast as its client reads; rejects a third
  * @param feeds sends the log to replicas, with one thread for each; rejects tasks beyond their limit
- * @param scheduledBackups writes to {@code backup.dir}, which may hang; its thread starts only if that is set
+ * @param scheduledBackups writes to {@code backup.dir}, which may hang; its thread starts only if backups are enabled
  * @param certificates reloads the TLS and operator files, whose volume may hang
  * @param issuer fetches the signing keys of the JWT issuers, with one thread for each
  * @param audit writes the audit log

@@ -1,8 +1,10 @@
 package io.serviceregistry.node.config.cluster;
 
+import io.serviceregistry.internal.ReplicaIdSyntax;
+
 /** The ids under which read replicas appear. No voter's id can have their prefix, so a replica never counts toward a read quorum. */
 public final class ReplicaId {
-    public static final String PREFIX = "replica:";
+    public static final String PREFIX = ReplicaIdSyntax.PREFIX;
 
     private ReplicaId() {}
 

@@ -12,7 +12,7 @@ import java.util.List;
  *
  * @param name the name of the configuration section
  * @param port the dedicated port of the API, or 0 to share the HTTP port
- * @param namespace the single namespace that the API serves, since these protocols have no namespaces
+ * @param namespace the namespace of the requests that name none
  */
 public record CompatApiConfig(String name, boolean enabled, int port, String namespace) {
     public CompatApiConfig {
@@ -22,13 +22,18 @@ public record CompatApiConfig(String name, boolean enabled, int port, String nam
     }
 
     /** Declares and reads the three common settings. If the default port is 0, the API can share the HTTP port. */
-    static CompatApiConfig read(SettingsSection section, String protocol, int defaultPort, String portDescription) {
+    static CompatApiConfig read(
+            SettingsSection section,
+            String protocol,
+            int defaultPort,
+            String portDescription,
+            String namespaceDescription) {
         String name = section.name();
         return new CompatApiConfig(
                 name,
                 section.flag(name + ".enabled", false, "Serves the " + protocol + " API."),
                 section.port(name + ".port", defaultPort, portDescription),
-                section.text(name + ".namespace", "default", "The only namespace that " + protocol + " clients see."));
+                section.text(name + ".namespace", "default", namespaceDescription));
     }
 
     /** Returns the API of each section that has declared a port. */

@@ -46,15 +46,16 @@ public record ConsulConfig(
 
     public static ConsulConfig read(TypedConfigReader values) {
         SettingsSection section = values.section("consul", "Consul API", """
-                These settings configure the Consul API, which consists of `/v1/agent`, `/v1/catalog`, `/v1/health` and `/v1/status`. With
-                `kv.enabled`, it also includes `/v1/kv`, `/v1/txn`, `/v1/session` and `/v1/event`. Connect is not supported. See
+                These settings configure the Consul API, which consists of `/v1/agent`, `/v1/catalog`, `/v1/health`, `/v1/status`,
+                `/v1/kv`, `/v1/txn`, `/v1/session` and `/v1/event`. Connect is not supported. See
                 [Consul API](consul-api.md) for the supported endpoints, the limits and the differences from Consul.""");
-        CompatApiConfig protocol = CompatApiConfig.read(section, "Consul", 0, """
-                The port of the Consul API. 0 means the node's HTTP port. Consul's default is 8500.""");
+        CompatApiConfig protocol = CompatApiConfig.read(
+                section, "Consul", 0, """
+                The port of the Consul API. 0 means the node's HTTP port. Consul's default is 8500.""", "The namespace of the requests that name none, or that name `default`.");
         String bridge = section.text(BRIDGE, "", """
                 The URL of a Consul agent to synchronize the catalog with, such as `https://:TOKEN@consul-1:8500`. The value must be the same
                 on every node. Unless `kv.enabled` is set, requests for KV, sessions and events are
-                [forwarded to Consul](consul-api.md#without-kvenabled). Read [Migration](../guides/migrate.md#from-consul) before you set
+                [forwarded to Consul](consul-api.md#forwarding-to-consul). Read [Migration](../guides/migrate.md#from-consul) before you set
                 this key.""");
         if (bridge.indexOf("://") != bridge.lastIndexOf("://")) {
             // All text before the last host would be sent to that host as the token.

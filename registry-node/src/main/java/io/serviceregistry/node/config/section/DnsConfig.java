@@ -20,6 +20,7 @@ public record DnsConfig(
         String datacenter,
         Duration ttl,
         int maxUdpBytes,
+        boolean enableTruncate,
         boolean onlyPassing,
         int weightScale,
         DnsRecursionConfig recursion) {
@@ -53,7 +54,8 @@ public record DnsConfig(
         SettingsSection section = values.section("dns", "DNS", """
                 DNS is unencrypted and its callers are anonymous, so do not expose the port to the internet. The
                 [DNS guide](../guides/dns.md) explains the names, the records, and how to secure the port and forward queries to it.""");
-        CompatApiConfig protocol = CompatApiConfig.read(section, "DNS", 8600, "The UDP and TCP port.");
+        CompatApiConfig protocol = CompatApiConfig.read(
+                section, "DNS", 8600, "The UDP and TCP port.", "The namespace of the names that have no label `ns`.");
         List<String> domains = section.list(DOMAIN, "consul", """
                 Up to 8 domains. Names have the form `SERVICE.service.DOMAIN`. See [Names](../guides/dns.md#names).""");
         return new DnsConfig(
@@ -66,7 +68,10 @@ public record DnsConfig(
                         How long resolvers may cache a response, including NXDOMAIN; in whole seconds."""),
                 section.number("dns.max-udp-bytes", 1_232, "512..16_384", """
                         The maximum size of a UDP response, if the client supports it. A response of the default size is never fragmented.
-                        See [how many records fit](../guides/dns.md#records)."""),
+                        See [how many records fit](../guides/dns.md#large-services)."""),
+                section.flag("dns.enable-truncate", false, """
+                        Sets the truncation flag if a UDP response holds only some instances of a service, so that resolvers fetch all of them
+                        over TCP. A resolver that cannot use TCP then fails. See [Large services](../guides/dns.md#large-services)."""),
                 section.flag("dns.only-passing", false, """
                         Omits instances that have a health check with the status warning."""),
                 section.number("dns.weight-scale", 1, "1..256", """

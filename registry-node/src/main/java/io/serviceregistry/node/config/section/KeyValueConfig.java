@@ -15,9 +15,11 @@ public record KeyValueConfig(
     public static KeyValueConfig read(TypedConfigReader values) {
         SettingsSection section = values.section("kv", "Key-value store", "");
         return new KeyValueConfig(
-                section.flag("kv.enabled", false, """
-                        Whether this node serves the key-value store. Even if this is false, the node replicates and retains the stored
-                        keys."""),
+                section.optionalFlag("kv.enabled", """
+                        Whether this node serves the key-value store. If this is empty, it does unless `consul.bridge` is set. Even if this is
+                        false, the node replicates and retains the stored keys.""")
+                        .orElseGet(
+                                () -> values.explicitValues(ConsulConfig.BRIDGE).isEmpty()),
                 section.size("kv.max-size", "32MB", "1KB..256MB", """
                         Cluster-wide: the maximum total size of all keys and values."""),
                 section.number("kv.max-keys", 50_000, "1..200_000", "Cluster-wide: the maximum number of keys."),

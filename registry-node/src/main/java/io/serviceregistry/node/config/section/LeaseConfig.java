@@ -10,7 +10,7 @@ public record LeaseConfig(Duration tick, Duration grace) {
         SettingsSection section = values.section("lease", "Leases", "");
         return new LeaseConfig(
                 section.duration("lease.tick", "50ms", "5ms..500ms", """
-                        The interval at which received renewals are written to the log and leases are checked for expiry."""),
+                        The interval at which a busy node writes renewals to the log, and leases are checked for expiry."""),
                 section.duration("lease.grace", "5s", "0ms..5m", """
                         Cluster-wide: the grace period after a leader change, a stall or the overload of a node. No valid lease expires
                         during this period. After a leader change, it is at most one TTL, and otherwise at most 5s.

@@ -12,7 +12,7 @@ public record XdsConfig(
 
     public static XdsConfig read(TypedConfigReader values) {
         SettingsSection section = values.section("xds", "xDS", """
-                The [xDS API](xds.md) serves proxyless gRPC clients and Envoy on the gRPC port.""");
+                The [xDS API](../guides/xds.md) serves proxyless gRPC clients and Envoy on the gRPC port.""");
         return new XdsConfig(
                 section.flag("xds.enabled", false, "Serves the xDS API."),
                 section.duration("xds.push-interval", "100ms", "1ms..1m", """

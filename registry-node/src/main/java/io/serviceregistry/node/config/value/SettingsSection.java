@@ -49,6 +49,12 @@ public record SettingsSection(String name, String title, String introduction, Ty
         return values.flag(key);
     }
 
+    /** Declares a flag whose default depends on other settings. Returns empty if it is not set. */
+    public Optional<Boolean> optionalFlag(String key, String description) {
+        declare(key, Type.FLAG, "", "", description);
+        return values.text(key).isEmpty() ? Optional.empty() : Optional.of(values.flag(key));
+    }
+
     public int number(String key, int byDefault, String range, String description) {
         return readNumber(declare(key, Type.NUMBER, byDefault, range, description));
     }

@@ -19,6 +19,9 @@ import java.util.stream.StreamSupport;
 
 /** Typed access to the configuration values, after the file and the environment were merged. Collects the declared settings. */
 public final class TypedConfigReader {
+    /** Matches a variable reference of a shell, Compose, Kubernetes, Windows or a template engine. */
+    public static final Pattern VARIABLE = Pattern.compile("\\$[{(A-Za-z_]|%[A-Z_]{3,}%|\\{\\{");
+
     private static final Pattern QUOTE_OR_DRIVE = Pattern.compile("[\"']|[A-Za-z]:[\\\\/]");
     private static final Pattern NUMBER = Pattern.compile("[-+]?0*[0-9]{1,10}");
 
@@ -185,7 +188,9 @@ public final class TypedConfigReader {
 
     private Path path(String key, String kind) {
         String text = text(key);
-        if (text.startsWith("~") || text.startsWith("$") || text.contains("${")) {
+        if (text.startsWith("~")
+                || text.startsWith("$")
+                || VARIABLE.matcher(text).find()) {
             throw new ConfigException(key, text, "the " + kind + " itself: no shell replaces ~ or a variable here");
         }
         try {

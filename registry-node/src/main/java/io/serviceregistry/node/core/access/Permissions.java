@@ -58,11 +58,20 @@ public record Permissions(boolean unenforced, List<Grant> grants) {
     }
 
     /**
-     * Returns the name patterns of the services that the caller may discover in a namespace. If two results are equal, a watch shows the
-     * same services under both.
+     * Returns the name patterns of the services that the caller may discover in a namespace, or in all. If two results are equal, a
+     * watch shows the same services under both.
      */
     public List<String> visiblePatterns(String namespace) {
-        return patterns(AccessVerb.DISCOVER, namespace);
+        if (!namespace.equals(AccessRule.ALL)
+                || allows(RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.EVERYTHING))) {
+            return patterns(AccessVerb.DISCOVER, namespace);
+        }
+        return rules().stream()
+                .filter(rule -> rule.allows(AccessVerb.DISCOVER, AccessScope.ANY_SERVICE))
+                .map(rule -> rule.namespace() + '/' + rule.service())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Returns the name patterns of the Consul nodes that the caller may discover in addition to those of {@link #visiblePatterns}. */
@@ -87,6 +96,11 @@ public record Permissions(boolean unenforced, List<Grant> grants) {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /** Returns true if both allow the same, although their grants may differ in other fields, such as the last use. */
+    public boolean allowsSameAs(Permissions other) {
+        return equals(other) || (unenforced == other.unenforced && rules().equals(other.rules()));
     }
 
     public List<AccessRule> rules() {

@@ -1,11 +1,8 @@
 package io.serviceregistry.node.core.access;
 
-import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.permission.AccessRule;
-import io.serviceregistry.node.core.permission.AccessVerb;
-import io.serviceregistry.node.core.permission.RequiredPermission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,23 +19,14 @@ public record SetGrant(
         @Nullable String note,
         @Nullable Long expiresAfterMillis,
         String tokenHash)
-        implements Command {
+        implements GrantCommand {
     public SetGrant {
         rules = List.copyOf(rules);
     }
 
     @Override
     public int requiredLevel() {
-        return rules.stream()
-                .flatMap(rule -> rule.verbs().stream())
-                .mapToInt(AccessVerb::requiredLevel)
-                .max()
-                .orElse(FeatureLevel.ACCESS_CONTROL);
-    }
-
-    @Override
-    public RequiredPermission requiredPermission() {
-        return RequiredPermission.MANAGE_GRANTS;
+        return rules.stream().mapToInt(AccessRule::requiredLevel).max().orElse(FeatureLevel.ACCESS_CONTROL);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.serviceregistry.node.core.catalog;
 
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.common.RevisionAndTime;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,6 +108,11 @@ public record Instance(
                         millis > 0 ? startedAtMillis : 0,
                         Math.max(0, millis),
                         weighting.withoutShare()));
+    }
+
+    /** Returns a copy with {@linkplain InstanceSpec#withAssignedTags other tags assigned}, and with the same revision. */
+    public Instance withAssignedTags(Predicate<String> holds, Predicate<String> withholds) {
+        return with(spec.withAssignedTags(holds, withholds), weighting);
     }
 
     public Instance withEndpointAge(long millis) {

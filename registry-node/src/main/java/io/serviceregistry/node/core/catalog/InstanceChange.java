@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.catalog;
 
 import io.serviceregistry.node.core.lease.LeaseOwnerChange;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,25 @@ public record InstanceChange(
     public long grantedLeaseId() {
         long leaseId = after == null ? NO_LEASE : after.instance().leaseId();
         return before != null && before.instance().leaseId() == leaseId ? NO_LEASE : leaseId;
+    }
+
+    /** Returns the exclusive tags that the instance holds after this change, and did not hold before. */
+    public List<String> gainedTags() {
+        return heldOnlyBy(after, before);
+    }
+
+    /** Returns the exclusive tags that the instance held before this change, and no longer holds. */
+    public List<String> lostTags() {
+        return heldOnlyBy(before, after);
+    }
+
+    private static List<String> heldOnlyBy(@Nullable InstanceView one, @Nullable InstanceView other) {
+        List<String> held = one == null ? List.of() : one.instance().spec().heldTags();
+        return held.isEmpty() || other == null
+                ? held
+                : held.stream()
+                        .filter(tag -> !other.instance().spec().heldTags().contains(tag))
+                        .toList();
     }
 
     /**

@@ -2,6 +2,7 @@ package io.serviceregistry.node.core.catalog;
 
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.common.HeapSize;
+import io.serviceregistry.node.core.common.NodeNamespace;
 import io.serviceregistry.node.core.permission.AccessRule;
 import java.util.Comparator;
 
@@ -24,7 +25,7 @@ public record InstanceGroup(String namespace, String service, String host, Strin
 
     /** Returns true for a namespace of Consul nodes, which {@link #ALL_NAMESPACES} omits: a node passes its status on to all its services. */
     public static boolean isReserved(String namespace) {
-        return namespace.startsWith("_consul.");
+        return NodeNamespace.findOwner(namespace).isPresent();
     }
 
     /** Returns the first group in the sort order with these components. */

@@ -4,16 +4,20 @@ import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.common.HeapSize;
 import io.serviceregistry.node.core.lease.Lease;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The definition of an instance as supplied by its registrant, with defaults filled in. Metadata, tags and checks are sorted, so that equal
  * specs serialize to equal bytes. Endpoints keep their order, and the first is the primary one.
  *
+ * @param tags the tags that readers see. In a stored instance, they include the exclusive tags that it holds
  * @param ttlMillis the lease TTL, or {@link #NO_TTL} if no renewals are expected
  * @param removeAfterMillis the delay from lease expiry to removal, or {@link #NEVER_REMOVE} to keep an expired instance
  */
@@ -28,7 +32,8 @@ public record InstanceSpec(
         List<HealthCheck> checks,
         long ttlMillis,
         long removeAfterMillis,
-        ProtocolSpecificData origin)
+        ProtocolSpecificData origin,
+        ExclusiveTags exclusive)
         implements Fingerprint.Part {
     public static final long NO_TTL = Lease.NO_TTL;
     public static final long NEVER_REMOVE = -1;
@@ -69,11 +74,15 @@ public record InstanceSpec(
                 .checks(checks)
                 .ttlMillis(ttlMillis)
                 .removeAfterMillis(removeAfterMillis)
-                .origin(origin);
+                .origin(origin)
+                .exclusive(exclusive);
     }
 
     /** Returns the lowest feature level at which every member can apply and store this spec. */
     public int requiredLevel() {
+        if (!exclusive.isEmpty()) {
+            return Math.max(HealthCheck.requiredLevel(checks), FeatureLevel.EXCLUSIVE_TAGS);
+        }
         return Math.max(
                 HealthCheck.requiredLevel(checks),
                 origin.equals(ProtocolSpecificData.NONE) ? FeatureLevel.FIRST : FeatureLevel.PROBES);
@@ -88,7 +97,7 @@ public record InstanceSpec(
         for (Map.Entry<String, String> entry : metadata.entrySet()) {
             length += entry.getKey().length() + entry.getValue().length();
         }
-        for (String tag : tags) {
+        for (String tag : requestedTags()) {
             length += tag.length();
         }
         return length;
@@ -101,13 +110,52 @@ public record InstanceSpec(
         for (Endpoint endpoint : endpoints) {
             bytes += 24 + HeapSize.of(endpoint.name()) + HeapSize.of(endpoint.uri());
         }
-        for (String tag : tags) {
+        for (String tag : requestedTags()) {
             bytes += HeapSize.of(tag);
         }
         for (HealthCheck check : checks) {
             bytes += check.heapBytes();
         }
         return bytes;
+    }
+
+    /** Returns the ordinary tags and the claims of the instance. Unlike {@link #tags}, they do not depend on other instances. */
+    public List<String> requestedTags() {
+        return exclusive.isEmpty()
+                ? tags
+                : Stream.of(tags, exclusive.withheld(), exclusive.claimed())
+                        .flatMap(List::stream)
+                        .distinct()
+                        .toList();
+    }
+
+    /** Returns the exclusive tags that the instance holds. */
+    public List<String> heldTags() {
+        return exclusive.isEmpty()
+                ? List.of()
+                : exclusive.claimed().stream().filter(tags::contains).toList();
+    }
+
+    /** Returns the spec as its registrant declared it: it holds no exclusive tag, and none of its tags is withheld. */
+    public InstanceSpec withDeclaredTags() {
+        return exclusive.isEmpty() ? this : withAssignedTags(claim -> false, tag -> false);
+    }
+
+    /** Returns a copy that holds the claims that {@code holds} accepts, without the ordinary tags that {@code withholds} accepts. */
+    public InstanceSpec withAssignedTags(Predicate<String> holds, Predicate<String> withholds) {
+        List<String> shown = new ArrayList<>();
+        List<String> withheld = new ArrayList<>();
+        for (String tag : requestedTags()) {
+            if (!exclusive.claimed().contains(tag)) {
+                (withholds.test(tag) ? withheld : shown).add(tag);
+            } else if (holds.test(tag)) {
+                shown.add(tag);
+            }
+        }
+        return toBuilder()
+                .tags(shown)
+                .exclusive(ExclusiveTags.of(exclusive.claimed(), withheld))
+                .build();
     }
 
     /** Returns the health check with the given name, or empty if there is none. */
@@ -147,6 +195,9 @@ public record InstanceSpec(
         if (!origin.equals(ProtocolSpecificData.NONE)) {
             fingerprint.add(-1).add(origin);
         }
+        if (!exclusive.isEmpty()) {
+            fingerprint.add(-2).add(exclusive);
+        }
     }
 
     /**
@@ -165,6 +216,7 @@ public record InstanceSpec(
         private long ttlMillis = NO_TTL;
         private long removeAfterMillis = NEVER_REMOVE;
         private ProtocolSpecificData origin = ProtocolSpecificData.NONE;
+        private ExclusiveTags exclusive = ExclusiveTags.NONE;
 
         private Builder(InstanceKey key) {
             this.key = key;
@@ -237,9 +289,25 @@ public record InstanceSpec(
             return this;
         }
 
+        public Builder exclusive(ExclusiveTags value) {
+            exclusive = value;
+            return this;
+        }
+
         public InstanceSpec build() {
             return new InstanceSpec(
-                    key, endpoints, metadata, tags, zone, weight, status, checks, ttlMillis, removeAfterMillis, origin);
+                    key,
+                    endpoints,
+                    metadata,
+                    tags,
+                    zone,
+                    weight,
+                    status,
+                    checks,
+                    ttlMillis,
+                    removeAfterMillis,
+                    origin,
+                    exclusive);
         }
     }
 }

@@ -7,29 +7,48 @@ import org.jspecify.annotations.Nullable;
  *
  * @param override the status override in effect, or null if there is none
  * @param preserved true if the instance expired in a mass expiry and self-preservation is retaining it
+ * @param standby true if the instance is {@linkplain #isRetained retained}, but gets no calls because a live instance matches the same
+ *     query. It depends on the query, so it is false in the views that the state and the change feed return
  */
-public record InstanceView(Instance instance, @Nullable StatusOverride override, boolean preserved) {
+public record InstanceView(Instance instance, @Nullable StatusOverride override, boolean preserved, boolean standby) {
+    public InstanceView(Instance instance, @Nullable StatusOverride override, boolean preserved) {
+        this(instance, override, preserved, false);
+    }
+
+    /** Returns this instance as a query shows it, given whether the query matches a {@linkplain #isKnownAlive live} one. */
+    public InstanceView besideLive(boolean anyLive) {
+        return anyLive && isRetained() ? new InstanceView(instance, override, true, true) : this;
+    }
+
     public EffectiveStatus status() {
         return EffectiveStatus.of(instance, override);
     }
 
     /** Returns this view as it would be if no share drained the instance. */
     public InstanceView ignoringShares() {
-        return StatusOverride.NO_SHARE.equals(override) ? new InstanceView(instance, null, preserved) : this;
+        return StatusOverride.NO_SHARE.equals(override) ? new InstanceView(instance, null, preserved, standby) : this;
     }
 
     /** Returns true if both consist of the same objects. This is cheaper than {@link #equals}, and implies it. */
     @SuppressWarnings("ReferenceEquality")
     public boolean isIdenticalTo(InstanceView other) {
-        return instance == other.instance && override == other.override && preserved == other.preserved;
+        return instance == other.instance
+                && override == other.override
+                && preserved == other.preserved
+                && standby == other.standby;
     }
 
     /**
-     * Returns true if queries for healthy instances should include this one. Self-preservation ignores only the lease expiry: an instance
+     * Returns true if the instance is live, or is retained and not on standby. Self-preservation ignores only the lease expiry: an instance
      * that is draining, down or taken out of service by an operator stays excluded.
      */
     public boolean isOffered() {
-        return (preserved ? EffectiveStatus.ignoringExpiry(instance, override) : status()).healthy();
+        return preserved ? !standby && isReady() : isKnownAlive();
+    }
+
+    /** Returns true if self-preservation retains the instance, and it would be healthy with a valid lease. */
+    public boolean isRetained() {
+        return preserved && isReady();
     }
 
     /**

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param expiresAtMillis the expiry in registry time, or {@link #NEVER}
  * @param exceptions the services that the override leaves alone, sorted
  * @param setBy the authenticated caller that set the override, or empty if none was recorded
+ * @param vacantMillis if not 0, the override has no expiry while its scope has an instance, and otherwise expires after this time
  */
 public record StatusOverride(
         OverrideScope scope,
@@ -27,7 +29,8 @@ public record StatusOverride(
         String owner,
         long expiresAtMillis,
         List<ServiceKey> exceptions,
-        String setBy)
+        String setBy,
+        long vacantMillis)
         implements Fingerprint.Part {
     public static final long NEVER = 0;
 
@@ -48,8 +51,37 @@ public record StatusOverride(
         this(scope, status, reason, owner, expiresAtMillis, List.of(), "");
     }
 
+    public StatusOverride(
+            OverrideScope scope,
+            DeclaredInstanceStatus status,
+            String reason,
+            String owner,
+            long expiresAtMillis,
+            List<ServiceKey> exceptions,
+            String setBy) {
+        this(scope, status, reason, owner, expiresAtMillis, exceptions, setBy, 0);
+    }
+
     public StatusOverride withSetBy(String author) {
-        return new StatusOverride(scope, status, reason, owner, expiresAtMillis, exceptions, author);
+        return new StatusOverride(scope, status, reason, owner, expiresAtMillis, exceptions, author, vacantMillis);
+    }
+
+    public StatusOverride withExpiry(long atMillis) {
+        return new StatusOverride(scope, status, reason, owner, atMillis, exceptions, setBy, vacantMillis);
+    }
+
+    /**
+     * Returns the expiry that the override must have at the given registry time. It differs from the stored one if the first instance
+     * has entered the scope of an override with {@link #vacantMillis}, or the last has left it.
+     */
+    public long expiryAt(long nowMillis, Predicate<OverrideScope> hasInstances) {
+        if (vacantMillis == 0) {
+            return expiresAtMillis;
+        }
+        if (hasInstances.test(scope)) {
+            return NEVER;
+        }
+        return expiresAtMillis == NEVER ? nowMillis + vacantMillis : expiresAtMillis;
     }
 
     /** Returns the override in effect for an instance, or null if there is none. */
@@ -152,6 +184,9 @@ public record StatusOverride(
         exceptions.forEach(fingerprint::add);
         if (!setBy.isEmpty()) {
             fingerprint.add(setBy);
+        }
+        if (vacantMillis != 0) {
+            fingerprint.add(vacantMillis);
         }
     }
 }

@@ -22,9 +22,10 @@ public final class StoredSelector {
         return text;
     }
 
+    /** Matches a claim whether or not it is held. Otherwise draining the holder of a tag would take the tag away, and so end the drain. */
     public boolean matches(InstanceSpec spec) {
         return terms != null
-                && terms.stream().allMatch(term -> term.matches(spec.tags(), spec.zone(), spec.metadata()));
+                && terms.stream().allMatch(term -> term.matches(spec.requestedTags(), spec.zone(), spec.metadata()));
     }
 
     @Override

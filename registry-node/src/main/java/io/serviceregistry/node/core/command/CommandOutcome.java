@@ -13,6 +13,11 @@ public sealed interface CommandOutcome extends Fingerprint.Part {
         return new Rejected(reason, 0);
     }
 
+    /** Returns true if a command succeeded, and reports that it changed nothing. */
+    static boolean isUnchanged(CommandOutcome outcome) {
+        return outcome instanceof Updated updated && updated.unchanged();
+    }
+
     /** The instance was registered and granted a lease. */
     record Registered(long leaseId) implements CommandOutcome {
         @Override
@@ -21,11 +26,19 @@ public sealed interface CommandOutcome extends Fingerprint.Part {
         }
     }
 
-    /** The update succeeded, and the instance now has the given revision. */
-    record Updated(long modifiedRevision) implements CommandOutcome {
+    /**
+     * The update succeeded, and its object now has the given revision.
+     *
+     * @param unchanged true if a key transaction, the rotation of a token or the removal of a quota found nothing to change
+     */
+    record Updated(long modifiedRevision, boolean unchanged) implements CommandOutcome {
+        public Updated(long modifiedRevision) {
+            this(modifiedRevision, false);
+        }
+
         @Override
         public void addTo(Fingerprint fingerprint) {
-            fingerprint.add(2).add(modifiedRevision);
+            fingerprint.add(unchanged ? 6 : 2).add(modifiedRevision);
         }
     }
 

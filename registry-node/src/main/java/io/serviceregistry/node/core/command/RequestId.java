@@ -9,4 +9,7 @@ package io.serviceregistry.node.core.command;
  */
 public record RequestId(String clientId, long sequence, long lowestPending, long issuedAtMillis) {
     public static final long ISSUED_UNKNOWN = 0;
+
+    /** The start of the client id that a node assigns to requests without one. Such an id does not distinguish the node's callers. */
+    public static final String ASSIGNED_PREFIX = "node:";
 }

@@ -9,6 +9,12 @@ package io.serviceregistry.node.core.common;
 public record ChangeTopic(String path) {
     private static final char SEPARATOR = 0;
 
+    /** The topic that matches every key of every namespace. */
+    public static final ChangeTopic ALL_KEYS = new ChangeTopic("k");
+
+    /** The topic that matches the sessions of every namespace. */
+    public static final ChangeTopic ALL_SESSIONS = new ChangeTopic("s");
+
     /** Returns the topic of one key. */
     public static ChangeTopic key(QualifiedName key) {
         return new ChangeTopic(path('k', key) + SEPARATOR);

@@ -39,17 +39,11 @@ public final class FeatureLevel {
     /** The feature level that adds remote clusters and the homes of namespaces. */
     public static final int FEDERATION = 9;
 
-    /** The feature level from which members identify their data directories, and the Raft id of a new member names its directory. */
-    public static final int VOTER_IDENTITY = 10;
-
     /** The feature level from which a native write neither frees nor takes over a key that a Consul client has locked. */
     public static final int PROTECTED_KEY_LOCKS = 10;
 
     /** The feature level that allows longer keys, more keys per session, and more operations per key transaction. */
     public static final int LARGER_KEY_LIMITS = 10;
-
-    /** The feature level from which every node forwards its renewals apart from the writes that the leader may delay. */
-    public static final int SEPARATE_FORWARDING = 10;
 
     /** The feature level from which one command adds a limited number of records to the change history. */
     public static final int BOUNDED_HISTORY_WRITES = 10;
@@ -105,8 +99,41 @@ public final class FeatureLevel {
     /** The feature level from which commands and the change history carry the user of a JWT, and overrides record who set them. */
     public static final int RECORDED_USERS = 13;
 
+    /**
+     * The lowest feature level at which a node serves requests. A leader raises a lower one before it does anything else, so only apply
+     * and the codecs know the earlier levels. It must not exceed the level of the previous release, whose clusters upgrade node by node.
+     */
+    public static final int OLDEST_SERVED = 13;
+
     /** The feature level from which a probe can be confined to the addresses of its registrant. */
     public static final int CONFINED_PROBES = 14;
+
+    /** The feature level from which a lock that is taken from its holder passes on only after the holder must have noticed. */
+    public static final int REVOKED_SESSIONS = 14;
+
+    /** The feature level from which a registration can redefine an instance without renewing its lease. */
+    public static final int KEPT_LEASES = 14;
+
+    /** The feature level from which the lifetime of a host's override can count from when the last instance has left the host. */
+    public static final int VACANT_HOSTS = 14;
+
+    /** The feature level from which a deregistration can carry a reason, and report a crash. */
+    public static final int DEREGISTRATION_REASONS = 14;
+
+    /** The feature level from which the outcome of a key transaction, or of the removal of a quota, shows that nothing changed. */
+    public static final int UNCHANGED_OUTCOMES = 14;
+
+    /** The feature level from which an instance can claim a tag that one instance of its service holds at a time. */
+    public static final int EXCLUSIVE_TAGS = 14;
+
+    /** The feature level from which a token can have several secrets, whose creation and last use are recorded. */
+    public static final int TOKEN_ROTATION = 14;
+
+    /** The feature level from which a grant may contain the verb BACKUP, and ADMIN on a namespace. */
+    public static final int DELEGATED_ADMIN = 14;
+
+    /** The feature level from which a namespace can be deleted. */
+    public static final int NAMESPACE_DELETION = 14;
 
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
     public static final int NEWEST = 14;

@@ -13,6 +13,7 @@ public final class ApplyContext {
     long wallMillis;
     long requestCutoffMillis;
     String author = "";
+    String clientId = "";
     private ClusterSettings settings;
     private int featureLevel;
     private long maxDataBytes;
@@ -72,6 +73,11 @@ public final class ApplyContext {
     /** Returns who sent the current command, or an empty string if its caller is anonymous or the feature level records none. */
     public String author() {
         return featureLevel >= FeatureLevel.RECORDED_USERS ? author : "";
+    }
+
+    /** Returns the client id in the current command's request id, or an empty string if it has none. */
+    public String clientId() {
+        return clientId;
     }
 
     /** Returns the revision and time of the changes that the current command makes. */

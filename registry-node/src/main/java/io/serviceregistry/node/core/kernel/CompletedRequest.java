@@ -10,14 +10,7 @@ import io.serviceregistry.node.core.common.Fingerprint;
  */
 public record CompletedRequest(Key key, long fingerprint, CommandResult result) implements Fingerprint.Part {
     /** The client id and sequence number that identify a request. */
-    public record Key(String clientId, long sequence) implements Comparable<Key> {
-        /** Avoids a comparator chain for speed, because each write compares dozens of keys. */
-        @Override
-        public int compareTo(Key other) {
-            int byClient = clientId.compareTo(other.clientId);
-            return byClient != 0 ? byClient : Long.compare(sequence, other.sequence);
-        }
-    }
+    public record Key(String clientId, long sequence) {}
 
     @Override
     public void addTo(Fingerprint digest) {

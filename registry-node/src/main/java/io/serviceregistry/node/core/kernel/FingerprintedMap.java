@@ -90,22 +90,6 @@ public final class FingerprintedMap<K extends Comparable<? super K>, V extends F
         lastValue = null;
     }
 
-    /** Removes the keys from {@code first} through {@code last}. Must not be called in a batch. */
-    public void removeRange(K first, K last) {
-        TreePMap<K, V> removed = map.subMap(first, true, last, true);
-        TreePMap<K, V> head = map.headMap(first, false);
-        TreePMap<K, V> tail = map.tailMap(last, false);
-        sum -= sumOf(removed.values());
-        removed.values().forEach(value -> meter.accept(value, -1));
-        lastKey = null;
-        // The library can split a tree but not join two, so only the smallest of the three parts is handled key by key.
-        if (removed.size() <= Math.min(head.size(), tail.size())) {
-            map = map.minusAll(removed.keySet());
-        } else {
-            map = head.size() < tail.size() ? tail.plusAll(head) : head.plusAll(tail);
-        }
-    }
-
     /**
      * Runs an action that makes about {@code changes} changes, and that calls neither {@link #map} nor {@link #sum}. Many changes are made
      * on a mutable copy, because each change of the persistent map copies a path of its tree.
@@ -127,12 +111,6 @@ public final class FingerprintedMap<K extends Comparable<? super K>, V extends F
     /** Returns the value of the lowest key. The map must not be empty. */
     public V first() {
         return mutable != null ? mutable.firstEntry().getValue() : cache(map.firstEntry());
-    }
-
-    /** Returns the value of the lowest key that is not below the given one, or null if there is none. Must not be called in a batch. */
-    public @Nullable V findCeiling(K key) {
-        Map.Entry<K, V> entry = map.ceilingEntry(key);
-        return entry == null ? null : cache(entry);
     }
 
     public int size() {

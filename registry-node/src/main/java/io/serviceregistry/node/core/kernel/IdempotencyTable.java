@@ -2,6 +2,8 @@ package io.serviceregistry.node.core.kernel;
 
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.RequestId;
+import io.serviceregistry.node.core.common.Fingerprint;
+import java.util.Comparator;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -12,15 +14,13 @@ import org.pcollections.TreePMap;
  * Stores the outcomes of requests, so that a retried request takes effect only once.
  *
  * <p>An outcome is kept until its client acknowledges it ({@code lowestPending}), or else for between one and about two deduplication
- * windows. A client is cleaned up one window after its last acknowledgement, and once per window after that. The cleanup queue is derived
- * state, so it is ordered by replicated fields only: a restored table must clean up the same clients at the same time.
+ * windows. A client is cleaned up one window after its last acknowledgement, and once per window after that.
+ *
+ * <p>Every write passes through this table, so it costs one lookup and one update of the persistent map, whatever it acknowledges.
  */
 public final class IdempotencyTable {
     private static final int CLIENT = 8;
     private static final int REQUEST = 9;
-
-    /** The number of outcomes that are discarded one by one. A client that never acknowledges can have a million, which form one range. */
-    private static final int MAX_SINGLE_EVICTIONS = 64;
 
     /** The heap of an outcome, and about that of a session with its client id. */
     private static final int RECORD_BYTES = 192;
@@ -31,27 +31,45 @@ public final class IdempotencyTable {
     /** A client with this many outcomes does not acknowledge them, and gets none of the reserve. */
     private static final int MAX_OUTCOMES_IN_RESERVE = 1_024;
 
-    private final FingerprintedMap<String, DeduplicationSession> clients;
-    private final FingerprintedMap<CompletedRequest.Key, CompletedRequest> requests;
-    private final NavigableSet<DeduplicationSession> byCleanupTime =
-            new TreeSet<>(IdempotencyTable::compareCleanupTimes);
+    /** A time that is not after the cleanup of a client. Acknowledgements postpone the cleanup without reordering the queue. */
+    private record CleanupCheck(long atMillis, String clientId) {}
 
-    public IdempotencyTable(
-            TreePMap<String, DeduplicationSession> clients, TreePMap<CompletedRequest.Key, CompletedRequest> requests) {
-        this.clients = new FingerprintedMap<>(CLIENT, clients);
-        this.requests = new FingerprintedMap<>(REQUEST, requests);
-        byCleanupTime.addAll(clients.values());
+    private final NavigableSet<CleanupCheck> checks =
+            new TreeSet<>(Comparator.comparingLong(CleanupCheck::atMillis).thenComparing(CleanupCheck::clientId));
+
+    /** The sessions by client id. Lacks the latest changes of {@link #open} while {@link #isDirty} is set. */
+    private TreePMap<String, DeduplicationSession> clients;
+
+    /** The session that was used last, or null if the client {@link #openId} has none. */
+    private @Nullable DeduplicationSession open;
+
+    private @Nullable String openId;
+    private boolean isDirty;
+
+    /** The number of sessions and outcomes, and the sum of their fingerprints. */
+    private long records;
+
+    private long sum;
+
+    public IdempotencyTable(TreePMap<String, DeduplicationSession> clients) {
+        this.clients = clients;
+        for (DeduplicationSession client : clients.values()) {
+            count(CLIENT, client, 1);
+            client.outcomes().values().forEach(stored -> count(REQUEST, stored, 1));
+            checks.add(new CleanupCheck(client.cleanupAtMillis(), client.id()));
+        }
     }
 
     /** Returns the stored result of a request, or null if there is none. */
     @Nullable
     CompletedRequest find(RequestId request) {
-        return requests.find(key(request));
+        DeduplicationSession client = findSession(request.clientId());
+        return client == null ? null : client.outcomes().get(request.sequence());
     }
 
     /** Returns true if the client has acknowledged the response to this request. */
     boolean isAcknowledged(RequestId request) {
-        DeduplicationSession client = clients.find(request.clientId());
+        DeduplicationSession client = findSession(request.clientId());
         return client != null && request.sequence() < client.lowestPending();
     }
 
@@ -60,18 +78,16 @@ public final class IdempotencyTable {
      * of an acknowledged request may still arrive, and only the session identifies it as a duplicate.
      */
     void evictAcknowledged(RequestId request, long nowMillis, long windowMillis) {
-        DeduplicationSession client = clients.find(request.clientId());
-        if (client == null || request.lowestPending() <= client.lowestPending()) {
-            return;
+        DeduplicationSession client = findSession(request.clientId());
+        if (client != null && request.lowestPending() > client.lowestPending()) {
+            var rest = evictWhile(client, stored -> stored.key().sequence() < request.lowestPending());
+            put(new DeduplicationSession(client.id(), request.lowestPending(), nowMillis + windowMillis, rest));
         }
-        put(new DeduplicationSession(client.id(), request.lowestPending(), nowMillis + windowMillis));
-        evictWhile(client.id(), stored -> stored.key().sequence() < request.lowestPending());
     }
 
     /** Returns true if storing the request, and a session for its client if needed, would exceed the limit. */
     boolean isFullFor(RequestId request, long limit) {
-        int needed = clients.find(request.clientId()) == null ? 2 : 1;
-        return (long) requests.size() + clients.size() + needed > limit;
+        return records + (findSession(request.clientId()) == null ? 2 : 1) > limit;
     }
 
     /**
@@ -86,90 +102,101 @@ public final class IdempotencyTable {
     }
 
     private boolean acknowledges(String clientId) {
-        CompletedRequest.Key first = new CompletedRequest.Key(clientId, Long.MIN_VALUE);
-        CompletedRequest.Key last = new CompletedRequest.Key(clientId, Long.MAX_VALUE);
-        return clients.find(clientId) != null
-                && requests.map().subMap(first, true, last, true).size() < MAX_OUTCOMES_IN_RESERVE;
+        DeduplicationSession client = findSession(clientId);
+        return client != null && client.outcomes().size() < MAX_OUTCOMES_IN_RESERVE;
     }
 
-    /** Stores the result of a request, and creates a session for its client if needed. */
+    /** Stores the result of a request that has none yet, and creates a session for its client if needed. */
     void store(RequestId request, long fingerprint, CommandResult result, long windowMillis) {
-        DeduplicationSession client = clients.find(request.clientId());
+        DeduplicationSession client = findSession(request.clientId());
         if (client == null) {
             long cleanupAtMillis = result.position().timeMillis() + windowMillis;
-            client = new DeduplicationSession(request.clientId(), request.lowestPending(), cleanupAtMillis);
+            client = new DeduplicationSession(
+                    request.clientId(), request.lowestPending(), cleanupAtMillis, TreePMap.empty());
             put(client);
         }
         // All outcomes of a client share the string of its id.
-        CompletedRequest.Key key = new CompletedRequest.Key(client.id(), request.sequence());
-        requests.put(key, new CompletedRequest(key, fingerprint, result));
+        var stored =
+                new CompletedRequest(new CompletedRequest.Key(client.id(), request.sequence()), fingerprint, result);
+        count(REQUEST, stored, 1);
+        open = client.withOutcomes(client.outcomes().plus(request.sequence(), stored));
+        isDirty = true;
     }
 
     /** Discards outcomes older than the deduplication window, for each client whose cleanup is due. */
     void evictOld(long nowMillis, long windowMillis) {
-        while (!byCleanupTime.isEmpty() && byCleanupTime.first().cleanupAtMillis() <= nowMillis) {
-            cleanUp(byCleanupTime.first(), nowMillis, windowMillis);
-        }
-    }
-
-    public TreePMap<String, DeduplicationSession> clients() {
-        return clients.map();
-    }
-
-    public TreePMap<CompletedRequest.Key, CompletedRequest> requests() {
-        return requests.map();
-    }
-
-    long sum() {
-        return clients.sum() + requests.sum();
-    }
-
-    /** Discards a client's old outcomes, stopping at the first recent one, because requests are almost always applied in sequence order. */
-    private void cleanUp(DeduplicationSession client, long nowMillis, long windowMillis) {
-        evictWhile(client.id(), stored -> stored.result().position().timeMillis() + windowMillis <= nowMillis);
-        if (first(client.id()) == null) {
-            clients.remove(client.id());
-            byCleanupTime.remove(client);
-        } else {
-            put(new DeduplicationSession(client.id(), client.lowestPending(), nowMillis + windowMillis));
-        }
-    }
-
-    private void put(DeduplicationSession client) {
-        DeduplicationSession previous = clients.find(client.id());
-        if (previous != null) {
-            byCleanupTime.remove(previous);
-        }
-        clients.put(client.id(), client);
-        byCleanupTime.add(client);
-    }
-
-    private void evictWhile(String clientId, Predicate<CompletedRequest> old) {
-        int evicted = 0;
-        for (CompletedRequest first = first(clientId); first != null && old.test(first); first = first(clientId)) {
-            if (evicted++ < MAX_SINGLE_EVICTIONS) {
-                requests.remove(first.key());
-            } else {
-                CompletedRequest last = requests.map().tailMap(first.key()).values().stream()
-                        .takeWhile(stored -> stored.key().clientId().equals(clientId) && old.test(stored))
-                        .reduce(first, (earlier, later) -> later);
-                requests.removeRange(first.key(), last.key());
+        while (!checks.isEmpty() && checks.first().atMillis() <= nowMillis) {
+            DeduplicationSession client = findSession(checks.pollFirst().clientId());
+            if (client != null && client.cleanupAtMillis() <= nowMillis) {
+                cleanUp(client, nowMillis, windowMillis);
+            }
+            if (open != null) {
+                checks.add(new CleanupCheck(open.cleanupAtMillis(), open.id()));
             }
         }
     }
 
-    private @Nullable CompletedRequest first(String clientId) {
-        CompletedRequest first = requests.findCeiling(new CompletedRequest.Key(clientId, Long.MIN_VALUE));
-        return first == null || !first.key().clientId().equals(clientId) ? null : first;
+    /** Returns an immutable copy of the sessions, by client id. */
+    public TreePMap<String, DeduplicationSession> clients() {
+        if (isDirty) {
+            clients = open == null ? clients.minus(openId) : clients.plus(open.id(), open);
+            isDirty = false;
+        }
+        return clients;
     }
 
-    /** Avoids a comparator chain for speed, because each write compares dozens of sessions. */
-    private static int compareCleanupTimes(DeduplicationSession one, DeduplicationSession other) {
-        int byTime = Long.compare(one.cleanupAtMillis(), other.cleanupAtMillis());
-        return byTime != 0 ? byTime : one.id().compareTo(other.id());
+    long sum() {
+        return sum;
     }
 
-    private static CompletedRequest.Key key(RequestId request) {
-        return new CompletedRequest.Key(request.clientId(), request.sequence());
+    /** Discards a client's old outcomes, stopping at the first recent one, because requests are almost always applied in sequence order. */
+    private void cleanUp(DeduplicationSession client, long nowMillis, long windowMillis) {
+        var rest = evictWhile(client, stored -> stored.result().position().timeMillis() + windowMillis <= nowMillis);
+        if (rest.isEmpty()) {
+            count(CLIENT, client, -1);
+            open = null;
+            isDirty = true;
+        } else {
+            put(new DeduplicationSession(client.id(), client.lowestPending(), nowMillis + windowMillis, rest));
+        }
+    }
+
+    /** Returns the session of a client, or null if it has none, and makes it the {@link #open} one. */
+    private @Nullable DeduplicationSession findSession(String clientId) {
+        if (!clientId.equals(openId)) {
+            open = clients().get(clientId);
+            openId = clientId;
+        }
+        return open;
+    }
+
+    private void put(DeduplicationSession client) {
+        DeduplicationSession previous = findSession(client.id());
+        if (previous != null) {
+            count(CLIENT, previous, -1);
+        }
+        // A cleanup moves forward if the window was shortened.
+        if (previous == null || client.cleanupAtMillis() < previous.cleanupAtMillis()) {
+            checks.add(new CleanupCheck(client.cleanupAtMillis(), client.id()));
+        }
+        count(CLIENT, client, 1);
+        open = client;
+        isDirty = true;
+    }
+
+    /** Returns the outcomes of a client from the first one that is not old, and stops counting the others. */
+    private TreePMap<Long, CompletedRequest> evictWhile(DeduplicationSession client, Predicate<CompletedRequest> old) {
+        for (CompletedRequest stored : client.outcomes().values()) {
+            if (!old.test(stored)) {
+                return client.outcomes().tailMap(stored.key().sequence());
+            }
+            count(REQUEST, stored, -1);
+        }
+        return TreePMap.empty();
+    }
+
+    private void count(int kind, Fingerprint.Part row, int sign) {
+        records += sign;
+        sum += sign * new Fingerprint(kind).add(row).value();
     }
 }

@@ -101,7 +101,9 @@ public final class StateMachineKernel {
             return rejected(index, RejectionReason.DEADLINE_PASSED, command.notAfterMillis());
         }
         context.author = command.author();
+        context.clientId = request == null ? "" : request.clientId();
         CommandOutcome outcome = handlers.apply(command.command().asAppliedAt(context.featureLevel()));
+        context.clientId = "";
         advanceRequestCutoff(); // the command may have shortened the deduplication window
         for (Domain domain : domains) {
             domain.collectChanges(command, changes);

@@ -7,10 +7,8 @@ import io.serviceregistry.node.core.lock.SessionCommand;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * Applies conditions and writes to the key-value store in order, either all or none. All writes share one revision of the store,
@@ -38,50 +36,53 @@ public record KeyTransaction(String namespace, List<KeyOperation> operations) im
 
     @Override
     public List<Long> sessionIds() {
-        return operations.stream()
-                .map(KeyOperation::sessionId)
-                .filter(id -> id != 0)
-                .distinct()
-                .toList();
+        List<Long> ids = new ArrayList<>();
+        for (KeyOperation operation : operations) {
+            if (operation.sessionId() != 0 && !ids.contains(operation.sessionId())) {
+                ids.add(operation.sessionId());
+            }
+        }
+        return ids;
     }
 
     @Override
     public RequiredPermission requiredPermission() {
-        return permission(operations.get(0), writtenKeys());
+        return permission(operations.get(0));
     }
 
     @Override
     public List<RequiredPermission> additionalPermissions() {
-        Set<String> writtenKeys = writtenKeys();
-        return operations.stream()
-                .skip(1)
-                .map(operation -> permission(operation, writtenKeys))
-                .toList();
+        List<RequiredPermission> permissions = new ArrayList<>();
+        for (int i = 1; i < operations.size(); i++) {
+            permissions.add(permission(operations.get(i)));
+        }
+        return permissions;
     }
 
     @Override
     public boolean isRemoval() {
-        return operations.stream()
-                .map(KeyOperation::type)
-                .allMatch(type -> type.isCondition()
-                        || type == KeyOperation.Type.DELETE
-                        || type == KeyOperation.Type.DELETE_PREFIX);
+        for (KeyOperation operation : operations) {
+            KeyOperation.Type type = operation.type();
+            if (!type.isCondition() && type != KeyOperation.Type.DELETE && type != KeyOperation.Type.DELETE_PREFIX) {
+                return false;
+            }
+        }
+        return true;
     }
 
-    private Set<String> writtenKeys() {
+    private boolean writes(String key) {
         return operations.stream()
-                .filter(operation -> !operation.type().isCondition())
-                .map(KeyOperation::key)
-                .collect(Collectors.toCollection(TreeSet::new));
+                .anyMatch(operation ->
+                        !operation.type().isCondition() && operation.key().equals(key));
     }
 
     /** A condition on a key needs the permission to read it, unless the transaction also writes that key. */
-    private RequiredPermission permission(KeyOperation operation, Set<String> writtenKeys) {
+    private RequiredPermission permission(KeyOperation operation) {
         QualifiedName name = new QualifiedName(namespace, operation.key());
         if (operation.type() == KeyOperation.Type.CHECK_LOCK) {
             return RequiredPermission.onName(AccessVerb.LOCK, name);
         }
-        boolean written = writtenKeys.contains(operation.key());
+        boolean written = !operation.type().isCondition() || writes(operation.key());
         return RequiredPermission.of(
                 written ? AccessVerb.KV_WRITE : AccessVerb.KV_READ,
                 operation.type().isOnPrefix() ? AccessScope.ofPrefix(name) : AccessScope.ofName(name));

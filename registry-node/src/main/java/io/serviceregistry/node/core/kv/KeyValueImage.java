@@ -23,7 +23,7 @@ public record KeyValueImage(
         TreePMap<QualifiedName, KeyRevision> tombstones,
         TreePMap<QualifiedName, KeyRevision> prefixTombstones,
         TreePMap<QualifiedName, KeyLockDelay> lockDelays,
-        TreePSet<KeyRevision> changes,
+        KeyChangeIndex.Image changes,
         TreePMap<Long, TreePSet<QualifiedName>> keysBySession,
         long bytes,
         long bootstrapId) {
@@ -48,7 +48,15 @@ public record KeyValueImage(
             TreePMap<QualifiedName, KeyRevision> prefixTombstones,
             TreePMap<QualifiedName, KeyLockDelay> lockDelays) {
         return new KeyValueImage(
-                scalars, entries, tombstones, prefixTombstones, lockDelays, TreePSet.empty(), TreePMap.empty(), 0, 0);
+                scalars,
+                entries,
+                tombstones,
+                prefixTombstones,
+                lockDelays,
+                KeyChangeIndex.Image.EMPTY,
+                TreePMap.empty(),
+                0,
+                0);
     }
 
     /** Returns the revision of the store, which is at least 1. It keeps rising if the cluster is restored or rebuilt. */
@@ -114,11 +122,11 @@ public record KeyValueImage(
 
     /** Returns the last change of each key with a prefix that was written or deleted after a revision, oldest first. */
     public Stream<KeyRevision> changesAfter(QualifiedName prefix, long revision) {
-        TreePSet<KeyRevision> later = changes.tailSet(new KeyRevision(revision + 1, new QualifiedName("", "")));
+        KeyChangeIndex.Image later = changes.from(new KeyRevision(revision + 1, new QualifiedName("", "")));
         int inPrefix = withPrefix(prefix).size()
                 + tombstones.subMap(prefix, prefix.prefixEnd()).size();
         // Scans the smaller set, so that neither a large prefix nor many writes to other keys make a watch expensive.
-        return later.size() <= inPrefix
+        return later.length() <= inPrefix
                 ? later.stream().filter(change -> change.key().startsWith(prefix))
                 : scan(prefix).filter(change -> change.revision() > revision).sorted();
     }

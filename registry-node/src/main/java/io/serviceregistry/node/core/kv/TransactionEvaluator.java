@@ -10,13 +10,14 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.SortedSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * Evaluates the operations of one key-value transaction on a private copy of the keys, so that a failed one changes nothing. A deleted
+ * Evaluates the operations of one key-value transaction without touching the store, so that a failed one changes nothing. A deleted
  * prefix only hides its keys, so the time to evaluate it does not depend on their number.
  */
 public final class TransactionEvaluator {
@@ -32,13 +33,12 @@ public final class TransactionEvaluator {
     private final long timeMillis;
     private final long revision;
     private final boolean protectsLocks;
-    private final SortedSet<QualifiedName> touched = new TreeSet<>();
+
+    /** The result of the operations on single keys. Below a deleted prefix, only these keys can exist. */
+    private final SortedMap<QualifiedName, KeyChange> touched = new TreeMap<>();
 
     /** The deleted prefixes, of which none starts with another. */
     private final NavigableSet<QualifiedName> deletedPrefixes = new TreeSet<>();
-
-    /** The entries after the operations on single keys. Below a deleted prefix, only the touched ones exist. */
-    private TreePMap<QualifiedName, KeyValue> entries;
 
     private int index = -1;
 
@@ -53,7 +53,6 @@ public final class TransactionEvaluator {
         this.locks = locks;
         this.timeMillis = timeMillis;
         this.revision = before.revision() + 1;
-        this.entries = before.entries();
     }
 
     /** Evaluates the next operation. Returns the rejection of the whole transaction, or null if the operation succeeded. */
@@ -69,22 +68,26 @@ public final class TransactionEvaluator {
             return new CommandOutcome.Rejected(RejectionReason.SESSION_NOT_FOUND, operation.argument());
         }
         QualifiedName key = new QualifiedName(namespace, operation.key());
-        KeyValue current = find(key);
-        if (!isAllowed(operation, key, current)) {
+        KeyChange state = stateOf(key);
+        if (!isAllowed(operation, key, state.after())) {
             return new CommandOutcome.Rejected(RejectionReason.CONDITION_FAILED, index);
         }
-        write(operation, key, current);
+        write(operation, state);
         return null;
     }
 
     /** Returns the entry of a key after the operations so far, or null if there is none. */
     public @Nullable KeyValue find(QualifiedName key) {
-        return isHidden(key) ? null : entries.get(key);
+        return stateOf(key).after();
     }
 
     /** Returns the entries with a prefix after the operations so far, sorted by key. Later operations do not affect the result. */
     public Collection<KeyValue> withPrefix(QualifiedName prefix) {
-        Collection<KeyValue> all = entries.subMap(prefix, prefix.prefixEnd()).values();
+        TreePMap<QualifiedName, KeyValue> entries = before.withPrefix(prefix);
+        for (KeyChange change : touched.subMap(prefix, prefix.prefixEnd()).values()) {
+            entries = change.after() == null ? entries.minus(change.key()) : entries.plus(change.key(), change.after());
+        }
+        Collection<KeyValue> all = entries.values();
         boolean overlaps = isInDeletedPrefix(prefix)
                 || !deletedPrefixes.subSet(prefix, prefix.prefixEnd()).isEmpty();
         return overlaps ? all.stream().filter(entry -> !isHidden(entry.key())).toList() : all;
@@ -95,13 +98,12 @@ public final class TransactionEvaluator {
         List<KeyChange> changes = new ArrayList<>();
         for (QualifiedName prefix : deletedPrefixes) {
             for (KeyValue entry : before.withPrefix(prefix).values()) {
-                if (!touched.contains(entry.key())) {
+                if (!touched.containsKey(entry.key())) {
                     changes.add(new KeyChange(entry.key(), entry, null));
                 }
             }
         }
-        for (QualifiedName key : touched) {
-            KeyChange change = new KeyChange(key, before.entries().get(key), entries.get(key));
+        for (KeyChange change : touched.values()) {
             if (change.before() != null || change.after() != null) {
                 changes.add(change);
             }
@@ -110,8 +112,19 @@ public final class TransactionEvaluator {
         return changes;
     }
 
+    /** Returns the entries of a key before the transaction and after the operations so far. */
+    private KeyChange stateOf(QualifiedName key) {
+        KeyChange change = touched.get(key);
+        if (change != null) {
+            return change;
+        }
+        KeyValue stored = before.entries().get(key);
+        // All entries of a key share the strings of its name.
+        return new KeyChange(stored == null ? key : stored.key(), stored, isInDeletedPrefix(key) ? null : stored);
+    }
+
     private boolean isHidden(QualifiedName key) {
-        return isInDeletedPrefix(key) && !touched.contains(key);
+        return isInDeletedPrefix(key) && !touched.containsKey(key);
     }
 
     private boolean isInDeletedPrefix(QualifiedName name) {
@@ -166,7 +179,8 @@ public final class TransactionEvaluator {
         return delay != null && delay.untilMillis() > timeMillis;
     }
 
-    private void write(KeyOperation operation, QualifiedName key, @Nullable KeyValue current) {
+    private void write(KeyOperation operation, KeyChange state) {
+        KeyValue current = state.after();
         long session = current == null ? 0 : current.sessionId();
         long lockIndex = current == null ? 0 : current.lockIndex();
         switch (operation.type()) {
@@ -175,25 +189,25 @@ public final class TransactionEvaluator {
                     // Consul's clients recognize their locks by the flags, and fail if these change.
                     put(
                             operation.flags() == 0 ? operation.withFlags(current.flags()) : operation,
-                            key,
+                            state,
                             session,
                             lockIndex);
                 } else {
-                    put(operation, key, operation.argument(), 0);
+                    put(operation, state, operation.argument(), 0);
                 }
             }
-            case SET -> put(operation, key, session, needsLockIndex(session) ? lockIndex : 0);
-            case ACQUIRE -> put(operation, key, operation.argument(), isLocked(current) ? lockIndex : lockIndex + 1);
-            case RELEASE -> put(operation, key, 0, lockIndex);
-            case DELETE -> delete(key);
-            case DELETE_PREFIX -> deletePrefix(key);
+            case SET -> put(operation, state, session, needsLockIndex(session) ? lockIndex : 0);
+            case ACQUIRE -> put(operation, state, operation.argument(), isLocked(current) ? lockIndex : lockIndex + 1);
+            case RELEASE -> put(operation, state, 0, lockIndex);
+            case DELETE -> set(state, null);
+            case DELETE_PREFIX -> deletePrefix(state.key());
             case CHECK_REVISION, CHECK_PREFIX_UNCHANGED -> conditional = true;
             case CHECK_LOCK, CHECK_SESSION -> {}
         }
     }
 
-    private void put(KeyOperation operation, QualifiedName key, long sessionId, long lockIndex) {
-        KeyValue current = find(key);
+    private void put(KeyOperation operation, KeyChange state, long sessionId, long lockIndex) {
+        KeyValue current = state.after();
         // Consul skips a write that changes nothing, so it wakes no watch. A native write always takes a revision.
         boolean skipped = operation.type() != KeyOperation.Type.PUT
                 && current != null
@@ -203,23 +217,28 @@ public final class TransactionEvaluator {
                 && current.value().equals(operation.value());
         if (!skipped) {
             long created = current == null ? revision : current.createdRevision();
-            entries = entries.plus(
-                    key,
-                    new KeyValue(key, operation.value(), operation.flags(), created, revision, sessionId, lockIndex));
-            touched.add(key);
+            set(
+                    state,
+                    new KeyValue(
+                            state.key(),
+                            operation.value(),
+                            operation.flags(),
+                            created,
+                            revision,
+                            sessionId,
+                            lockIndex));
         }
     }
 
     private void deletePrefix(QualifiedName prefix) {
-        entries = entries.minusAll(touched.subSet(prefix, prefix.prefixEnd()));
+        touched.subMap(prefix, prefix.prefixEnd()).clear();
         if (!isInDeletedPrefix(prefix)) {
             deletedPrefixes.subSet(prefix, prefix.prefixEnd()).clear();
             deletedPrefixes.add(prefix);
         }
     }
 
-    private void delete(QualifiedName key) {
-        entries = entries.minus(key);
-        touched.add(key);
+    private void set(KeyChange state, @Nullable KeyValue entry) {
+        touched.put(state.key(), new KeyChange(state.key(), state.before(), entry));
     }
 }

@@ -6,7 +6,7 @@ import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import java.util.List;
 
-/** Ends a session: passes each of its locks to the next waiter, and deletes or detaches its keys. */
+/** Ends a session, and deletes or detaches its keys. Its locks pass on at once only if its opener sends the command. */
 public record CloseSession(String namespace, long sessionId) implements SessionCommand {
     @Override
     public List<Long> sessionIds() {

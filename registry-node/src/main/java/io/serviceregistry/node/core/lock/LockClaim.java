@@ -5,10 +5,10 @@ import io.serviceregistry.node.core.common.HeapSize;
 import io.serviceregistry.node.core.common.QualifiedName;
 
 /**
- * One session's place in the queue of a lock. The first claim of a lock is its holder, and the others wait.
+ * One session's place in the queue of a lock. The first claim of a lock is its holder, unless its session is revoked. The others wait.
  *
  * @param value text that the holder publishes, such as the address of an elected leader
- * @param token the fencing token, which is the revision at which the lock was granted; 0 while the session waits
+ * @param token the fencing token, which is the revision at which the lock was granted; 0 if the session waits or is revoked
  * @param modifiedRevision the revision at which the claim was created, granted or given a new value
  */
 public record LockClaim(Position position, long sessionId, String value, long token, long modifiedRevision)

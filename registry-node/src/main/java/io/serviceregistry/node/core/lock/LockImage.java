@@ -4,10 +4,11 @@ import io.serviceregistry.node.core.common.QualifiedName;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
 /**
- * An immutable copy of all sessions and locks. A lock with waiters has a holder, unless the fence blocks its namespace.
+ * An immutable copy of all sessions and locks. A lock with waiters has a holder, unless the fence or a revoked session blocks it.
  *
  * @param revision the lock domain's own revision counter, or 0 if no session was ever opened
  */
@@ -21,7 +22,13 @@ public record LockImage(
     /** Returns the session, or empty if it has ended or belongs to another namespace. */
     public Optional<LockSession> findSession(String namespace, long id) {
         return Optional.ofNullable(sessions.get(id))
-                .filter(session -> session.spec().name().namespace().equals(namespace));
+                .filter(session ->
+                        !session.revoked() && session.spec().name().namespace().equals(namespace));
+    }
+
+    /** Returns the sessions that have not ended and whose id is higher than the given one, sorted by id. */
+    public Stream<LockSession> openSessionsAfter(long id) {
+        return sessions.tailMap(id, false).values().stream().filter(session -> !session.revoked());
     }
 
     /** Returns the holder of a lock followed by its waiters, or nothing if the lock is free. Its size is known in constant time. */
@@ -46,9 +53,9 @@ public record LockImage(
                 .filter(claim -> claim.lock().equals(lock));
     }
 
-    /** Returns the holder of the first lock whose name sorts after the given one, or empty if there is none or it is blocked. */
-    public Optional<LockClaim> findHolderAfter(QualifiedName lock) {
-        return findFrom(new LockClaim.Position(lock, Long.MAX_VALUE)).filter(LockClaim::isGranted);
+    /** Returns the first claim of the first lock whose name sorts after the given one, or empty if there is none. */
+    public Optional<LockClaim> findFirstAfter(QualifiedName lock) {
+        return findFrom(new LockClaim.Position(lock, Long.MAX_VALUE));
     }
 
     private Optional<LockClaim> findFrom(LockClaim.Position position) {

@@ -7,10 +7,20 @@ import io.serviceregistry.node.core.common.Fingerprint;
  *
  * @param id the id of the session's lease
  * @param createdRevision the revision of the lock domain at which the session was opened
+ * @param opener the client id of the request that opened the session, or empty if it had none; never shown to callers
+ * @param revoked true if another client has ended the session, which then only blocks its former locks until its lease expires
  */
-public record LockSession(long id, SessionSpec spec, long createdRevision) implements Fingerprint.Part {
+public record LockSession(long id, SessionSpec spec, long createdRevision, String opener, boolean revoked)
+        implements Fingerprint.Part {
+    public LockSession asRevoked() {
+        return new LockSession(id, spec, createdRevision, opener, true);
+    }
+
     @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(id).add(spec).add(createdRevision);
+        if (revoked || !opener.isEmpty()) {
+            fingerprint.add(opener).add(revoked);
+        }
     }
 }

@@ -6,7 +6,10 @@ import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import java.util.List;
 
-/** Releases a lock and passes it to the first waiter, or removes a waiting session from the lock's queue. */
+/**
+ * Releases a lock and passes it to the first waiter, or removes a waiting session from the lock's queue. If the session holds the lock and
+ * its opener did not send the command, it acts like {@link CloseSession}.
+ */
 public record ReleaseLock(QualifiedName lock, long sessionId) implements SessionCommand {
     @Override
     public List<Long> sessionIds() {

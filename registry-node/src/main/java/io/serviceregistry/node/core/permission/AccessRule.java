@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.permission;
 
 import io.serviceregistry.internal.AccessSyntax;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -13,6 +14,9 @@ public record AccessRule(List<AccessVerb> verbs, String namespace, String servic
     /** The reserved namespace of the rules that name Consul nodes. The state machine never authorizes a node. */
     public static final String NODES = "_node";
 
+    /** The reserved namespace of the rules that allow the use of the Consul bridge's token. No wildcard covers it. */
+    public static final String CONSUL_BRIDGE = "consul-bridge";
+
     /** Allows every operation on the catalog and the cluster. */
     public static final AccessRule EVERYTHING = new AccessRule(
             List.of(AccessVerb.DISCOVER, AccessVerb.REGISTER, AccessVerb.OPERATE, AccessVerb.ADMIN), ALL, ALL);
@@ -22,6 +26,13 @@ public record AccessRule(List<AccessVerb> verbs, String namespace, String servic
 
     public AccessRule {
         verbs = verbs.stream().distinct().sorted().toList();
+    }
+
+    /** Returns the feature level from which a grant may contain this rule. */
+    public int requiredLevel() {
+        return verbs.contains(AccessVerb.ADMIN) && !namespace.equals(ALL)
+                ? FeatureLevel.DELEGATED_ADMIN
+                : verbs.stream().mapToInt(AccessVerb::requiredLevel).max().orElse(FeatureLevel.ACCESS_CONTROL);
     }
 
     public boolean allows(AccessVerb verb, AccessScope scope) {

@@ -15,6 +15,7 @@ public record AccessScope(String namespace, String service, boolean node) {
 
     public static final AccessScope EVERYTHING = new AccessScope(AccessRule.ALL, AccessRule.ALL);
     public static final AccessScope ANY_SERVICE = new AccessScope(ANY_PERMITTED, ANY_PERMITTED);
+    public static final AccessScope ANY_SERVICE_OR_NODE = anyServiceOrNodeIn(ANY_PERMITTED);
 
     public AccessScope(String namespace, String service) {
         this(namespace, service, false);
@@ -35,6 +36,11 @@ public record AccessScope(String namespace, String service, boolean node) {
 
     public static AccessScope anyServiceIn(String namespace) {
         return new AccessScope(namespace, ANY_PERMITTED);
+    }
+
+    /** Returns the scope of a list of one namespace, or of all if it is {@link AccessRule#ALL}. */
+    public static AccessScope ofList(String namespace) {
+        return namespace.equals(AccessRule.ALL) ? ANY_SERVICE : anyServiceIn(namespace);
     }
 
     /** Returns a scope that every rule for the namespace matches, and every rule for Consul nodes. */

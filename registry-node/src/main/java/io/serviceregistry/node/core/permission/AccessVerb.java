@@ -13,7 +13,8 @@ public enum AccessVerb {
     LOCK(5),
     KV_READ(6),
     KV_WRITE(7),
-    INSPECT(8);
+    INSPECT(8),
+    BACKUP(9);
 
     private final int number;
 
@@ -33,6 +34,7 @@ public enum AccessVerb {
             case LOCK -> FeatureLevel.LOCKS;
             case KV_READ, KV_WRITE -> FeatureLevel.KEY_VALUE;
             case INSPECT -> FeatureLevel.INSPECT_VERB;
+            case BACKUP -> FeatureLevel.DELEGATED_ADMIN;
         };
     }
 

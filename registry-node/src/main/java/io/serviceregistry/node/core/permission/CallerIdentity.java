@@ -23,9 +23,6 @@ public record CallerIdentity(List<String> names, String token, String tokenHash,
 
     public static final int MAX_NAME_BYTES = 255;
 
-    /** Starts a name that stands for {@link #user} in the log. No grant can have a subject with this prefix. */
-    private static final String USER_PREFIX = "user=";
-
     public CallerIdentity {
         names = List.copyOf(names);
     }
@@ -66,14 +63,6 @@ public record CallerIdentity(List<String> names, String token, String tokenHash,
 
     public CallerIdentity withNames(List<String> others) {
         return new CallerIdentity(others, token, tokenHash, address, user);
-    }
-
-    /** Returns a copy for a log that older nodes read. The user becomes a name without permissions, so the history still has it. */
-    public CallerIdentity withUserAsName() {
-        List<String> extended = hasSeparateUser()
-                ? Stream.concat(Stream.of(USER_PREFIX + user), names.stream()).toList()
-                : names;
-        return new CallerIdentity(extended, token, tokenHash, address);
     }
 
     /** Returns the user, or else the first name, or an empty string for an anonymous caller. Overrides store this text. */

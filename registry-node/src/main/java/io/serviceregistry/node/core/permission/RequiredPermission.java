@@ -23,11 +23,18 @@ public record RequiredPermission(
     public static final RequiredPermission RENEW_ANY = of(AccessVerb.REGISTER, AccessScope.ANY_SERVICE);
 
     /**
-     * The permission to read and change grants. It is always enforced; otherwise any caller could create a token for later use, or lock out
+     * The permission to read and change all grants. It is always enforced; otherwise any caller could create a token for later use, or lock out
      * all other callers.
      */
     public static final RequiredPermission MANAGE_GRANTS =
             new RequiredPermission(AccessVerb.ADMIN, AccessScope.EVERYTHING, true, List.of());
+
+    /** The permission to call the API for grants, which ADMIN on any namespace satisfies. {@code GrantAuthority} decides about each grant. */
+    public static final RequiredPermission MANAGE_ANY_GRANT = new RequiredPermission(
+            AccessVerb.ADMIN, new AccessScope(AccessScope.ANY_PERMITTED, AccessRule.ALL), true, List.of());
+
+    public static final RequiredPermission BACK_UP = new RequiredPermission(
+            AccessVerb.BACKUP, AccessScope.EVERYTHING, false, List.of(List.of(AccessVerb.ADMIN)));
 
     public static RequiredPermission of(AccessVerb verb, AccessScope scope) {
         return new RequiredPermission(verb, scope, false, List.of());
@@ -66,6 +73,9 @@ public record RequiredPermission(
 
     @Override
     public String toString() {
+        if (equals(MANAGE_ANY_GRANT)) {
+            return MANAGE_GRANTS.toString();
+        }
         if (verb != null && verb.appliesToLocksOrKeys()) {
             if (scope.equals(AccessScope.ANY_SERVICE)) {
                 return verb + " on any name";

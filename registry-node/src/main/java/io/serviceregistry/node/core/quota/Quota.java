@@ -14,11 +14,27 @@ public record Quota(String namespace, long maxInstances, long maxBytes, long cei
     /** Stands for the whole cluster in a quota, and for the data outside of any namespace in the usage. No namespace has this name. */
     public static final String CLUSTER = "";
 
+    /** The size limit of a {@linkplain #closed closed} namespace. */
+    public static final long CLOSED_BYTES = 1;
+
     /** Returns a quota that starts at the current use if that is above its limit, so that existing data can be replaced but cannot grow. */
     public static Quota of(String namespace, long maxInstances, long maxBytes, NamespaceUsage used) {
         long base = Math.max(maxBytes, used.bytes());
         long excess = maxInstances > 0 ? Math.max(0, used.instances() - maxInstances) : 0;
         return new Quota(namespace, maxInstances, maxBytes, maxBytes > 0 ? base + base / 8 : 0, excess);
+    }
+
+    public static Quota none(String namespace) {
+        return new Quota(namespace, 0, 0, 0, 0);
+    }
+
+    /** Returns the quota of a deleted namespace, which no write fits and which has no reserve. */
+    public static Quota closed(String namespace) {
+        return new Quota(namespace, 0, CLOSED_BYTES, CLOSED_BYTES, 0);
+    }
+
+    public boolean isClosed() {
+        return ceilingBytes == CLOSED_BYTES;
     }
 
     /** Returns true if a write of the given kind may raise the size of the data to {@code bytes}. */

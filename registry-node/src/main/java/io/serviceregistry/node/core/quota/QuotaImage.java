@@ -24,7 +24,7 @@ public record QuotaImage(TreePMap<String, Quota> quotas, TreePMap<String, Namesp
 
     /** Returns the quota of a namespace, whose limits are 0 if none was set. */
     public Quota quotaOf(String namespace) {
-        return quotas.getOrDefault(namespace, new Quota(namespace, 0, 0, 0, 0));
+        return quotas.getOrDefault(namespace, Quota.none(namespace));
     }
 
     public NamespaceUsage usageOf(String namespace) {

@@ -53,12 +53,10 @@ public final class BackupRestorer {
     public static final long TIME_BUMP_MILLIS = 10_000_000_000L;
 
     private final StateImage backup;
-    private final int level;
     private final long nowMillis;
     private final long lockWaitMillis;
 
-    private BackupRestorer(StateImage backup, int level, long lockWaitMillis) {
-        this.level = level;
+    private BackupRestorer(StateImage backup, long lockWaitMillis) {
         this.lockWaitMillis = lockWaitMillis;
         this.backup = backup;
         this.nowMillis = shifted(backup.timeMillis());
@@ -72,14 +70,7 @@ public final class BackupRestorer {
 
     /** Like {@link #of(StateImage)}, with the operator's choice of the wait for earlier lock holders. */
     public static StateImage of(StateImage backup, long lockWaitMillis) {
-        // Members bootstrap only with equal restored states, so all of them support this level.
-        int level = Math.max(backup.featureLevel(), FeatureLevel.REPEATABLE_RECOVERY);
-        return new BackupRestorer(backup, level, lockWaitMillis).image();
-    }
-
-    /** Restores a backup from below {@link FeatureLevel#REPEATABLE_RECOVERY} as its own release does, which suspends no locks. */
-    public static StateImage atLevelOf(StateImage backup) {
-        return new BackupRestorer(backup, backup.featureLevel(), 0).image();
+        return new BackupRestorer(backup, lockWaitMillis).image();
     }
 
     /** Includes the open sessions, because the fence does not record those that were opened below its feature level. */
@@ -94,14 +85,15 @@ public final class BackupRestorer {
         StateImage.Scalars scalars = new StateImage.Scalars(
                 old.term(),
                 old.logIndex(),
-                isRepeatable() ? bumped(old.revision()) : Math.addExact(old.revision(), COUNTER_BUMP),
+                bumped(old.revision()),
                 nowMillis,
                 bumped(old.nextLeaseId()),
                 shifted(old.graceUntilMillis()),
                 old.startedTerm(),
                 nowMillis - 1,
                 old.settings(),
-                level,
+                // Members bootstrap only with equal restored states, so all of them support this level.
+                Math.max(backup.featureLevel(), FeatureLevel.REPEATABLE_RECOVERY),
                 // The first leader logs a new bootstrap id, so two restores of one backup grant different lease ids.
                 0,
                 // The replicas return after the voters, and their clients cannot renew until then.
@@ -118,7 +110,6 @@ public final class BackupRestorer {
                 mapped(backup.expiries(), this::restored),
                 mapped(backup.preserved(), this::restored),
                 mapped(backup.clients(), this::restored),
-                mapped(backup.requests(), this::restored),
                 DigestComparison.NONE, // the last consistency check was of the old cluster's nodes
                 new AccessPolicy(
                         backup.access().enforced(),
@@ -146,12 +137,7 @@ public final class BackupRestorer {
                         .unconfirmedRemotes()
                         .plusAll(backup.federation().byName().keySet()),
                 locks.fence().movedNamespaces());
-        return new LockImage(
-                bumped(locks.revision()), locks.sessions(), locks.claims(), isRepeatable() ? fence : LockFence.NONE);
-    }
-
-    private boolean isRepeatable() {
-        return level >= FeatureLevel.REPEATABLE_RECOVERY;
+        return new LockImage(bumped(locks.revision()), locks.sessions(), locks.claims(), fence);
     }
 
     /** Marks all earlier revisions as compacted, so that every watch reads its keys again. */
@@ -170,8 +156,8 @@ public final class BackupRestorer {
      * here could put them ahead of the clock, and so above those of a later restore.
      */
     private long bumped(long counter) {
-        boolean followsClock = isRepeatable()
-                && (backup.bootstrapId() != 0 || backup.locks().fence().restoring());
+        boolean followsClock =
+                backup.bootstrapId() != 0 || backup.locks().fence().restoring();
         return counter == 0 || followsClock ? counter : Math.addExact(counter, COUNTER_BUMP);
     }
 
@@ -229,14 +215,7 @@ public final class BackupRestorer {
     private StatusOverride restored(StatusOverride override) {
         return override.expiresAtMillis() == StatusOverride.NEVER
                 ? override
-                : new StatusOverride(
-                        override.scope(),
-                        override.status(),
-                        override.reason(),
-                        override.owner(),
-                        shifted(override.expiresAtMillis()),
-                        override.exceptions(),
-                        override.setBy());
+                : override.withExpiry(shifted(override.expiresAtMillis()));
     }
 
     private WeightOverride restored(WeightOverride override) {
@@ -253,14 +232,14 @@ public final class BackupRestorer {
     }
 
     private Grant restored(Grant grant) {
-        return grant.expiresAtMillis() == Grant.NEVER
-                ? grant
-                : new Grant(
-                        grant.principal(),
-                        grant.rules(),
-                        grant.note(),
-                        shifted(grant.expiresAtMillis()),
-                        grant.tokenHash());
+        return grant.expiringAt(shiftedExpiry(grant.expiresAtMillis()))
+                .withSecrets(grant.secrets().stream()
+                        .map(secret -> secret.expiringAt(shiftedExpiry(secret.expiresAtMillis())))
+                        .toList());
+    }
+
+    private long shiftedExpiry(long expiresAtMillis) {
+        return expiresAtMillis == Grant.NEVER ? Grant.NEVER : shifted(expiresAtMillis);
     }
 
     private RecentLeaseExpiry restored(RecentLeaseExpiry expiry) {
@@ -284,7 +263,11 @@ public final class BackupRestorer {
     }
 
     private DeduplicationSession restored(DeduplicationSession client) {
-        return new DeduplicationSession(client.id(), client.lowestPending(), shifted(client.cleanupAtMillis()));
+        return new DeduplicationSession(
+                client.id(),
+                client.lowestPending(),
+                shifted(client.cleanupAtMillis()),
+                mapped(client.outcomes(), this::restored));
     }
 
     private CompletedRequest restored(CompletedRequest request) {

@@ -21,8 +21,7 @@ record RecoveryDomain(ApplyContext context, LockDomain locks, FederationDomain f
     /** Continues the revisions of a restored cluster from its bootstrap id, which is above those of all earlier restores. */
     void onBootstrap(long bootstrapId) {
         if (locks.fence().restoring()) {
-            // Milliseconds, because the Consul index of a mirror is a multiple of the revision, and must stay below
-            // 2^53.
+            // Milliseconds, because Consul indexes include the revision, and must stay below 10^14.
             long wallMillis = bootstrapId / 1_000;
             context.raiseRevision(
                     wallMillis > context.revision() ? wallMillis : context.revision() + BackupRestorer.COUNTER_BUMP);

@@ -56,7 +56,7 @@ public final class RegistryState implements ReplicatedState {
                 scalars.requestCutoffMillis(),
                 scalars.settings(),
                 scalars.featureLevel());
-        requests = new IdempotencyTable(image.clients(), image.requests());
+        requests = new IdempotencyTable(image.clients());
         quotas = new QuotaDomain(context, image.quotas());
         access = new AccessDomain(context, quotas, image.access());
         LeaseTable table =
@@ -80,8 +80,13 @@ public final class RegistryState implements ReplicatedState {
         federation.onChange(recovery::onHomesChanged);
         cluster = new ClusterDomain(
                 context, leases, image.comparison(), image.scalars().replicaWaitMillis(), recovery::onBootstrap);
-        StateMachineKernel.Authorizer authorizer =
-                logged -> access.authorize(logged, locks.sessionPermissions(logged.command()));
+        NamespaceDeletionDomain deletion =
+                new NamespaceDeletionDomain(this::image, catalog, table, locks, keys, access, quotas);
+        StateMachineKernel.Authorizer authorizer = logged -> access.authorize(
+                logged,
+                logged.command() instanceof DeleteNamespace delete
+                        ? deletion.grantPermissions(delete)
+                        : locks.sessionPermissions(logged.command()));
         kernel = new StateMachineKernel(
                 context,
                 requests,
@@ -94,6 +99,7 @@ public final class RegistryState implements ReplicatedState {
                 keys,
                 federation,
                 recovery,
+                deletion,
                 quotas);
     }
 
@@ -149,7 +155,6 @@ public final class RegistryState implements ReplicatedState {
                 catalog.expiries(),
                 catalog.preserved(),
                 requests.clients(),
-                requests.requests(),
                 cluster.comparison(),
                 access.policy(),
                 catalog.history(),

@@ -24,6 +24,7 @@ import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
 import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.quota.QuotaImage;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -49,7 +50,6 @@ public record StateImage(
         TreePMap<Long, RecentLeaseExpiry> expiries,
         TreePMap<ServiceKey, SelfPreservationPeriod> preserved,
         TreePMap<String, DeduplicationSession> clients,
-        TreePMap<CompletedRequest.Key, CompletedRequest> requests,
         DigestComparison comparison,
         AccessPolicy access,
         TreePMap<Long, ChangeHistoryRecord> history,
@@ -98,7 +98,6 @@ public record StateImage(
                 TreePMap.empty(),
                 TreePMap.empty(),
                 TreePMap.empty(),
-                TreePMap.empty(),
                 DigestComparison.NONE,
                 AccessPolicy.INITIAL,
                 TreePMap.empty(),
@@ -139,7 +138,6 @@ public record StateImage(
                 expiries,
                 preserved,
                 clients,
-                requests,
                 comparison,
                 access,
                 history,
@@ -148,6 +146,13 @@ public record StateImage(
                 other,
                 quotas,
                 digest);
+    }
+
+    /** Returns the stored outcomes of requests, sorted by client and sequence number. Takes linear time. */
+    public List<CompletedRequest> requests() {
+        return clients.values().stream()
+                .flatMap(client -> client.outcomes().values().stream())
+                .toList();
     }
 
     public long revision() {

@@ -15,11 +15,13 @@ import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.quota.QuotaImage;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /** Read-only queries on an immutable copy of the state. Thread-safe. */
@@ -132,7 +134,6 @@ public record CatalogView(StateImage image) {
                 image.expiries(),
                 image.preserved(),
                 TreePMap.empty(),
-                TreePMap.empty(),
                 image.comparison(),
                 image.access(),
                 TreePMap.empty(),
@@ -157,7 +158,6 @@ public record CatalogView(StateImage image) {
                 image.expiries(),
                 image.preserved(),
                 image.clients(),
-                image.requests(),
                 image.comparison(),
                 other.image.access(),
                 image.history(),
@@ -179,6 +179,18 @@ public record CatalogView(StateImage image) {
     /** Returns true if the service is in self-preservation. */
     public boolean isPreserved(ServiceKey service) {
         return image.preserved().containsKey(service);
+    }
+
+    /** Returns true if a service has a {@linkplain InstanceView#isKnownAlive live} instance that matches. Reads up to the first one. */
+    public boolean hasLive(ServiceKey service, Predicate<InstanceView> matches) {
+        Iterator<InstanceView> all = service(service).map(ServiceView::iterator).orElse(Collections.emptyIterator());
+        while (all.hasNext()) {
+            InstanceView instance = all.next();
+            if (instance.isKnownAlive() && matches.test(instance)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the number of registered instances in the scope of a status override. */
@@ -237,5 +249,32 @@ public record CatalogView(StateImage image) {
     /** Returns the cluster's bootstrap id, or 0 if it has none yet. */
     public long bootstrapId() {
         return image.bootstrapId();
+    }
+
+    /** Returns the namespaces that have an instance, in order. Lazy, and its cost does not depend on the number of services. */
+    public Stream<String> namespaces() {
+        // DEL sorts after all characters that names may contain.
+        return Stream.iterate(
+                        image.services().ceilingKey(new ServiceKey("", "")),
+                        key -> key != null,
+                        key -> image.services().higherKey(new ServiceKey(key.namespace(), "\u007F")))
+                .map(ServiceKey::namespace);
+    }
+
+    /** Returns up to {@code limit} visible services of a {@link NamespaceSelector} that follow a key, or the first ones if it is null. */
+    public List<Service> servicesAfter(
+            String selector, @Nullable ServiceKey after, int limit, Predicate<ServiceKey> visible) {
+        if (!NamespaceSelector.isAll(selector)) {
+            return services(selector, after == null ? "" : after.service(), limit, visible);
+        }
+        List<Service> page = new ArrayList<>();
+        ServiceKey key = image.services().higherKey(after == null ? new ServiceKey("", "") : after);
+        while (key != null && page.size() < limit) {
+            if (NamespaceSelector.covers(selector, key.namespace()) && visible.test(key)) {
+                page.add(image.services().get(key));
+            }
+            key = image.services().higherKey(key);
+        }
+        return page;
     }
 }

@@ -18,8 +18,6 @@ import java.util.stream.Collectors;
  * @param elsewhere the namespaces whose home is currently not that remote
  */
 public record AdoptionReport(List<AdoptedNamespace> adopted, Set<String> elsewhere) {
-    static final AdoptionReport NONE = new AdoptionReport(List.of(), Set.of());
-
     /** Decodes a response. Throws {@link MirrorImportException} if its list may be incomplete. */
     static AdoptionReport of(ListRemotesResponse response) {
         if (response.getAdoptedFiltered()) {

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.federation.importer;
 
+import io.serviceregistry.node.api.message.InstanceProtoMapper;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.mirror.MirrorCheckpoint;
@@ -7,7 +8,6 @@ import io.serviceregistry.node.mirror.MirrorContent;
 import io.serviceregistry.node.mirror.MirrorImportException;
 import io.serviceregistry.node.mirror.MirrorQuota;
 import io.serviceregistry.node.mirror.RemotePosition;
-import io.serviceregistry.node.protocol.grpc.service.InstanceProtoMapper;
 import io.serviceregistry.proto.v1.Instance;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

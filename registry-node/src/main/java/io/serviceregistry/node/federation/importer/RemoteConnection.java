@@ -237,11 +237,7 @@ final class RemoteConnection {
                 message -> response[0] = message,
                 (status, trailers) -> {
                     try {
-                        if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-                            // A release without federation has taken over nothing. The read shows that it is a
-                            // registry.
-                            read(namespace, position -> onReport.accept(AdoptionReport.NONE), onFailure);
-                        } else if (!status.isOk()) {
+                        if (!status.isOk()) {
                             onFailure.accept(describe(namespace, status, trailers));
                         } else if (context.isLocalCluster(RemoteMessageDecoder.position(response[0].getHeader()))) {
                             onFailure.accept(LinkFailure.ownAddress(address));

@@ -2,6 +2,8 @@ package io.serviceregistry.node.federation.importer;
 
 import io.serviceregistry.internal.WarmupSyntax;
 import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.message.InstanceProtoMapper;
+import io.serviceregistry.node.api.message.InstanceSpecProtoMapper;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.core.catalog.ChangeReason;
@@ -21,8 +23,6 @@ import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.mapper.ProtoEnumMapper;
 import io.serviceregistry.node.mirror.MirrorImportException;
 import io.serviceregistry.node.mirror.RemotePosition;
-import io.serviceregistry.node.protocol.grpc.service.InstanceProtoMapper;
-import io.serviceregistry.node.protocol.grpc.service.InstanceSpecProtoMapper;
 import io.serviceregistry.proto.v1.Check;
 import io.serviceregistry.proto.v1.CheckStatus;
 import io.serviceregistry.proto.v1.EffectiveStatus;

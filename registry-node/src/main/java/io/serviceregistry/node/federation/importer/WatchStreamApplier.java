@@ -225,9 +225,7 @@ final class WatchStreamApplier {
     private void applyBookmark(WatchBookmark bookmark) {
         RemotePosition node = RemoteMessageDecoder.position(bookmark.getHeader());
         long revision = RemoteMessageDecoder.revision(bookmark.getRevision());
-        // An earlier release omits the field, so any revision that it skips may have had changes.
-        long from =
-                bookmark.getFromRevision() == 0 ? revision : RemoteMessageDecoder.revision(bookmark.getFromRevision());
+        long from = RemoteMessageDecoder.revision(bookmark.getFromRevision());
         if (snapshot != null || batch != null || !position().isSameCluster(node) || from > revision) {
             throw MirrorImportException.invalid("a bookmark is out of order");
         }

@@ -3,6 +3,7 @@ package io.serviceregistry.node.migration.consul;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.internal.consul.ConsulServiceDefinition;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.migration.bridge.BridgeRegistryAccess;
@@ -132,8 +133,9 @@ final class RemoteConsulCatalog {
      */
     private static ConsulRegistration original(String name, ConsulJsonObject entry) {
         ConsulJsonObject node = entry.object("Node");
-        ConsulRegistration service = ConsulRegistration.read(
-                ConsulInstanceData.Node.read(node.text("Node"), node, "Meta"), name, entry.object("Service"));
+        ConsulRegistration service = ConsulRegistration.of(
+                ConsulInstanceData.Node.read(node.text("Node"), node, "Meta"),
+                ConsulServiceDefinition.read(entry.object("Service"), "Name", name));
         CheckStatus worst = CheckStatus.PASSING;
         String maintenanceReason = "";
         for (ConsulJsonObject check : entry.objects("Checks")) {

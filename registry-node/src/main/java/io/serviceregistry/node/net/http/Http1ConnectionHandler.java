@@ -63,7 +63,8 @@ public final class Http1ConnectionHandler extends ChannelDuplexHandler {
         LingeringCloseHandler closer = new LingeringCloseHandler(
                 ConnectionAcceptor.slotOf(codec.channel()).limits().requestTime());
         pipeline.addAfter(pipeline.context(StalledReaderWatchdog.class).name(), null, closer)
-                .addAfter(codec.name(), null, new Http1ConnectionHandler(closer));
+                .addAfter(codec.name(), null, new Http1ConnectionHandler(closer))
+                .addAfter(codec.name(), null, new HeaderFlushDelay());
         codec.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     }
 

@@ -30,7 +30,7 @@ public final class ConnectionRejectionCounter {
         return counts.getOrDefault(limit, 0L);
     }
 
-    synchronized void record(PortLimitKind limit, InetAddress from, String reason) {
+    public synchronized void record(PortLimitKind limit, InetAddress from, String reason) {
         long count = counts.merge(limit, 1L, Long::sum);
         long nowNanos = clock.monotonicNanos();
         if (nowNanos - quietUntilNanos.getOrDefault(limit, nowNanos) >= 0) {

@@ -1,22 +1,16 @@
 package io.serviceregistry.node.net.limits;
 
-/** Thrown if the node has no memory for a request. Nothing was applied, and the client may retry later. */
-public final class RequestMemoryException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
+import io.serviceregistry.internal.ErrorCode;
+import io.serviceregistry.node.error.ApiException;
 
-    private final long limit;
+/** Thrown if the node has no memory for a request. Nothing was applied, and the client may retry later. */
+public final class RequestMemoryException extends ApiException {
+    private static final long serialVersionUID = 1L;
 
     public RequestMemoryException(long limit) {
         super(
+                ErrorCode.OVERLOADED,
                 "large requests use their memory limit of " + limit + " bytes on this node; retry later",
-                null,
-                false,
-                false);
-        this.limit = limit;
-    }
-
-    /** Returns the limit that was reached, in bytes. */
-    public long limit() {
-        return limit;
+                limit);
     }
 }

@@ -1,8 +1,10 @@
 package io.serviceregistry.node.net.limits;
 
+import io.serviceregistry.internal.ErrorCode;
+import io.serviceregistry.node.error.ApiException;
+
 /** Thrown if the {@link ResponseMemoryPool} has no memory for a call or its response. The client may retry later, or on another node. */
-public final class ResponseMemoryException extends RuntimeException {
-    private final long limit;
+public final class ResponseMemoryException extends ApiException {
     private final boolean tooLarge;
 
     ResponseMemoryException(String message, long limit) {
@@ -10,18 +12,12 @@ public final class ResponseMemoryException extends RuntimeException {
     }
 
     ResponseMemoryException(String message, long limit, boolean tooLarge) {
-        super(message, null, false, false);
-        this.limit = limit;
+        super(ErrorCode.OVERLOADED, message, limit);
         this.tooLarge = tooLarge;
     }
 
     /** Returns true if the response would not fit even if the pool were empty. */
     public boolean isTooLarge() {
         return tooLarge;
-    }
-
-    /** Returns the limit that was reached, in bytes. */
-    public long limit() {
-        return limit;
     }
 }

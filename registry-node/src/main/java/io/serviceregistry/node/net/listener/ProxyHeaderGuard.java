@@ -12,13 +12,14 @@ import io.serviceregistry.node.config.value.ProxyProtocolSources;
  * and holds nothing back. A header that it misses is not believed either, and fails as a malformed request.
  */
 final class ProxyHeaderGuard extends ChannelInboundHandlerAdapter {
+    static final String UNLISTED = "it sent a PROXY protocol header, but is not listed in " + ProxyProtocolSources.KEY;
+
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf received = (ByteBuf) message;
         if (HAProxyMessageDecoder.detectProtocol(received).state() == ProtocolDetectionState.DETECTED) {
             received.release();
-            ProxyHeaderHandler.reject(
-                    ctx, "it sent a PROXY protocol header, but is not listed in " + ProxyProtocolSources.KEY);
+            ProxyHeaderHandler.reject(ctx, UNLISTED);
         } else {
             ctx.pipeline().remove(this);
             ctx.fireChannelRead(received);

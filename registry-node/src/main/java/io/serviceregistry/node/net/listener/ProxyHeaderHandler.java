@@ -19,6 +19,9 @@ import java.util.Optional;
  * a second one comes from the client.
  */
 final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
+    static final String INVALID =
+            "it is listed in " + ProxyProtocolSources.KEY + ", but its PROXY protocol header is invalid or too long";
+
     /** The limit for the extensions of a version 2 header, which are ignored. Cloud load balancers send about 100 bytes. */
     private static final int MAX_TLV_BYTES = 4 << 10;
 
@@ -42,12 +45,7 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
             // After an invalid header, the decoder may still pass on what followed it.
             if (ctx.channel().isActive() && message instanceof HAProxyMessage header) {
                 ConnectionSlot slot = ConnectionAcceptor.slotOf(ctx.channel());
-                // A loopback client is on the load balancer's host, and must not count as local if that is another
-                // host.
-                findClient(header)
-                        .filter(client ->
-                                !client.isLoopbackAddress() || slot.address().isLoopbackAddress())
-                        .ifPresent(slot::assignTo);
+                findClient(header, slot.address()).ifPresent(slot::assignTo);
                 ctx.pipeline().remove(this);
                 ctx.read(); // the header has used up the read of a server that requests each one
             }
@@ -60,23 +58,22 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof DecoderException) {
             // The exception's message quotes the header, which must not reach the log.
-            reject(
-                    ctx,
-                    "it is listed in " + ProxyProtocolSources.KEY
-                            + ", but its PROXY protocol header is invalid or too long");
+            reject(ctx, INVALID);
         } else {
             ctx.fireExceptionCaught(cause);
         }
     }
 
     /** Returns empty for the load balancer's own connections, such as health checks, and for clients without an IP address. */
-    private static Optional<InetAddress> findClient(HAProxyMessage header) {
+    static Optional<InetAddress> findClient(HAProxyMessage header, InetAddress balancer) {
         if (header.command() == HAProxyCommand.LOCAL) {
             return Optional.empty();
         }
+        // A loopback client is on the load balancer's host, and must not count as local if that is another host.
         return switch (header.proxiedProtocol().addressFamily()) {
             case AF_IPv4, AF_IPv6 ->
-                Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(header.sourceAddress()));
+                Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(header.sourceAddress()))
+                        .filter(client -> !client.isLoopbackAddress() || balancer.isLoopbackAddress());
             case AF_UNIX, AF_UNSPEC -> Optional.empty();
         };
     }

@@ -8,7 +8,4 @@ import io.serviceregistry.node.config.value.NodeTlsMode;
  * @param expiresAtMillis the wall-clock time at which its certificate or a CA that it depends on expires, or 0 if it has none
  * @param plaintextBeyondLoopback whether other machines can connect to the node in plaintext
  */
-public record NodeTlsStatus(NodeTlsMode mode, long expiresAtMillis, boolean plaintextBeyondLoopback) {
-    /** The status of a node that does not use TLS or reports no TLS status. */
-    public static final NodeTlsStatus OFF = new NodeTlsStatus(NodeTlsMode.OFF, 0, false);
-}
+public record NodeTlsStatus(NodeTlsMode mode, long expiresAtMillis, boolean plaintextBeyondLoopback) {}

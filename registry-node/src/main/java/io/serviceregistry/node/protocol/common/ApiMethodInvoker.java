@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.net.limits.MemoryReservation;
+import io.serviceregistry.proto.v1.AcquireLockRequestOrBuilder;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -19,6 +20,11 @@ public interface ApiMethodInvoker {
     /** Returns true if requests of this type may wait for a change, so that their duration does not indicate latency. */
     static boolean mayWait(Descriptor request) {
         return request.findFieldByName("wait_millis") != null;
+    }
+
+    /** Returns true if a request of a type that {@link #mayWait} asks for an immediate response. */
+    static boolean declinesToWait(Object request) {
+        return request instanceof AcquireLockRequestOrBuilder acquire && acquire.getWaitMillis() == 0;
     }
 
     /** Returns an empty request builder for the method. */

@@ -3,9 +3,10 @@ package io.serviceregistry.node.protocol.common;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.serviceregistry.node.api.validation.InstanceSanitizer;
+import io.serviceregistry.internal.InstanceSanitizer;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.common.NodeNamespace;
 import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.Map;
 import java.util.Optional;
@@ -37,9 +38,9 @@ public record ConsulOriginFields(
 
     private static final JsonMapper JSON = new JsonMapper();
 
-    /** Returns the namespace that stores the Consul nodes of a namespace. The name is a storage format. */
+    /** Returns the namespace that stores the Consul nodes of a namespace. */
     public static String nodeNamespace(String namespace) {
-        return "_consul." + namespace;
+        return NodeNamespace.of(namespace);
     }
 
     /** Returns true if the instance stores a Consul node of the given namespace. */

@@ -16,13 +16,16 @@ import java.util.function.BiFunction;
  * and dropped when the mirror is removed. Thread-safe and non-blocking.
  */
 public final class PerClusterState<T> {
+    private record Mirror<T>(String namespace, T state) {}
+
     private final FederatedCatalog federation;
-    private final String namespace;
+    private final String defaultNamespace;
     private final CatalogReadSource localSource;
     private final T local;
     private final BiFunction<String, CatalogReadSource, T> create;
-    private final Map<CatalogReadSource, T> mirrors = new ConcurrentHashMap<>();
+    private final Map<CatalogReadSource, Mirror<T>> mirrors = new ConcurrentHashMap<>();
     private final AtomicBoolean listening = new AtomicBoolean();
+    private volatile Runnable stopListening = () -> {};
 
     /** {@code create} returns the state for the name of a remote and its mirror. */
     public PerClusterState(
@@ -32,7 +35,7 @@ public final class PerClusterState<T> {
             T local,
             BiFunction<String, CatalogReadSource, T> create) {
         this.federation = federation;
-        this.namespace = namespace;
+        this.defaultNamespace = namespace;
         this.localSource = localSource;
         this.local = local;
         this.create = create;
@@ -45,49 +48,68 @@ public final class PerClusterState<T> {
      * @throws ClusterNotMirroredException if there is no such remote, or it does not mirror the namespace
      */
     public T get(String cluster) {
+        return get(cluster, defaultNamespace);
+    }
+
+    /** Like {@link #get(String)}, for any namespace. All namespaces share the state of the local cluster. */
+    public T get(String cluster, String namespace) {
         CatalogReadSource source = federation.catalog(cluster, namespace);
         if (source.equals(localSource)) {
-            return cluster.isEmpty() ? local : get("");
+            return cluster.isEmpty() ? local : get("", namespace);
         }
-        T known = mirrors.get(source);
-        return known != null ? known : add(cluster.isEmpty() ? nameOf(source) : cluster, source);
+        Mirror<T> known = mirrors.get(source);
+        return known != null
+                ? known.state()
+                : add(cluster.isEmpty() ? nameOf(source, namespace) : cluster, namespace, source);
     }
 
     /** Returns the state for the cluster that a view comes from. */
     public T of(AuthorizedReadView from) {
-        return from.origin().isLocal() ? local : get(from.origin().remoteName());
+        return of(from, defaultNamespace);
+    }
+
+    public T of(AuthorizedReadView from, String namespace) {
+        return from.origin().isLocal() ? local : get(from.origin().remoteName(), namespace);
     }
 
     /** Returns the states of the mirrors that have been used. */
     public Collection<T> mirrors() {
-        return mirrors.values();
+        return mirrors.values().stream().map(Mirror::state).toList();
     }
 
-    private T add(String remote, CatalogReadSource source) {
+    /** Stops following the changes of the mirrors. No other method may run concurrently or later. */
+    public void close() {
+        stopListening.run();
+    }
+
+    private T add(String remote, String namespace, CatalogReadSource source) {
         if (listening.compareAndSet(false, true)) {
-            var unused = federation.onMirrorsChange(this::dropRemoved);
+            stopListening = federation.onMirrorsChange(this::dropRemoved);
         }
-        T state = mirrors.computeIfAbsent(source, first -> create.apply(remote, source));
+        Mirror<T> mirror =
+                mirrors.computeIfAbsent(source, first -> new Mirror<>(namespace, create.apply(remote, source)));
         dropRemoved(); // the listener may have run before the state was added
-        return state;
+        return mirror.state();
     }
 
-    private String nameOf(CatalogReadSource source) {
-        return findName(source)
+    private String nameOf(CatalogReadSource source, String namespace) {
+        return findName(source, namespace)
                 .orElseThrow(() -> ClusterNotMirroredException.unknownNamespace("that is its home", namespace));
     }
 
     private void dropRemoved() {
-        mirrors.keySet().removeIf(source -> findName(source).isEmpty());
+        mirrors.entrySet()
+                .removeIf(mirror ->
+                        findName(mirror.getKey(), mirror.getValue().namespace()).isEmpty());
     }
 
-    private Optional<String> findName(CatalogReadSource source) {
+    private Optional<String> findName(CatalogReadSource source, String namespace) {
         return federation.remotes(namespace).stream()
-                .filter(remote -> isMirrorOf(remote, source))
+                .filter(remote -> isMirrorOf(remote, namespace, source))
                 .findFirst();
     }
 
-    private boolean isMirrorOf(String remote, CatalogReadSource source) {
+    private boolean isMirrorOf(String remote, String namespace, CatalogReadSource source) {
         try {
             return federation.catalog(remote, namespace).equals(source);
         } catch (ClusterNotMirroredException removed) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
+import io.serviceregistry.internal.consul.ConsulFilterParser;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.common.Fingerprint;
@@ -50,7 +51,7 @@ record ConsulAgentQueries(
 
     CompletableFuture<HttpResponse> services(ConsulRequest call) {
         boolean consulOnly = call.parameter("registered-through").equals("consul");
-        Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.SERVICE_SELECTORS);
+        Predicate<JsonNode> filter = call.filter(ConsulFilterParser.SERVICE_SELECTORS);
         return respondByField(
                 call,
                 "ID",
@@ -61,7 +62,7 @@ record ConsulAgentQueries(
     }
 
     CompletableFuture<HttpResponse> checks(ConsulRequest call) {
-        Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.CHECK_SELECTORS);
+        Predicate<JsonNode> filter = call.filter(ConsulFilterParser.CHECK_SELECTORS);
         return respondByField(call, "CheckID", authorized -> {
             Stream<ConsulInstance> node = authorized.visibleToAgent(
                     authorized.catalog().findStoredNode(call.node().name()).map(StoredConsulNode::listing).stream());

@@ -77,26 +77,42 @@ record ConsulBlockingQueries(
             BlockingQueryTopic topic,
             Function<AuthorizedConsulCatalog, Object> query,
             RequiredPermission... needs) {
-        return await(call, topic, needs).thenCompose(authorized -> {
-            String key = cacheKey(call, authorized);
-            Supplier<SharedResponseCache.Content> content = () -> {
-                AuthorizedConsulCatalog newest = catalogs.newest(authorized);
-                return new SharedResponseCache.Content(
-                        topic.index(newest.catalog()),
-                        ResponseHeaders.of(HttpStatus.OK),
-                        ConsulResponses.body(requireReliable(newest, query.apply(newest))));
-            };
-            return responses
-                    .apply(topic)
-                    .shared(
-                            call,
-                            key,
-                            topic.seenBy(authorized).unchangedSince(authorized.catalog()),
-                            topic.estimateInstances(authorized.catalog()),
-                            topic.isWholeCatalog() ? () -> pacer.timed(key, content) : content)
-                    .thenCompose(shared -> MemoryLimitedResponses.sendShared(
-                            call.context(), jsonHeaders(call, topic, authorized, shared.version()), shared.body()));
-        });
+        return await(call, topic, needs)
+                .thenCompose(authorized -> share(
+                        call,
+                        topic,
+                        authorized,
+                        topic.estimateInstances(authorized.catalog()),
+                        () -> catalogs.newest(authorized),
+                        query));
+    }
+
+    /** Returns the shared response to a read that has waited. If it has to be built, it is built from {@code source}. */
+    CompletableFuture<HttpResponse> share(
+            ConsulRequest call,
+            BlockingQueryTopic topic,
+            AuthorizedConsulCatalog authorized,
+            int instances,
+            Supplier<AuthorizedConsulCatalog> source,
+            Function<AuthorizedConsulCatalog, Object> query) {
+        String key = cacheKey(call, authorized);
+        Supplier<SharedResponseCache.Content> content = () -> {
+            AuthorizedConsulCatalog newest = source.get();
+            return new SharedResponseCache.Content(
+                    topic.index(newest.catalog()),
+                    ResponseHeaders.of(HttpStatus.OK),
+                    ConsulResponses.body(requireReliable(newest, query.apply(newest))));
+        };
+        return responses
+                .apply(topic)
+                .shared(
+                        call,
+                        key,
+                        topic.seenBy(authorized).unchangedSince(authorized.catalog()),
+                        instances,
+                        topic.isWholeCatalog() ? () -> pacer.timed(key, content) : content)
+                .thenCompose(shared -> MemoryLimitedResponses.sendShared(
+                        call.context(), jsonHeaders(call, topic, authorized, shared.version()), shared.body()));
     }
 
     /** Runs a read like {@link #respond}, but does not share the response with other callers. */
@@ -174,7 +190,7 @@ record ConsulBlockingQueries(
         return read(call, topic, needs).thenCompose(authorized -> {
             ConsulConsumers.recordRead(call, topic, authorized);
             ConsulCatalog catalog = authorized.catalog();
-            MirrorQueryIndex known = MirrorQueryIndex.fromHeader(options.index(), catalog);
+            MirrorQueryIndex known = MirrorQueryIndex.fromHeader(options.index(), topic, catalog);
             boolean ahead = known.index()
                     > BlockingQueryTopic.indexOf(authorized.readView().state().revision());
             BlockingQueryTopic seen = topic.seenBy(authorized);
@@ -222,7 +238,7 @@ record ConsulBlockingQueries(
         return call.awaitWithTimeout(waitMillis, change).thenCompose(woken -> pause);
     }
 
-    ResponseHeadersBuilder headers(
+    private ResponseHeadersBuilder headers(
             HttpStatus status,
             ConsulRequest call,
             BlockingQueryTopic topic,
@@ -283,7 +299,7 @@ record ConsulBlockingQueries(
     private CompletableFuture<AuthorizedConsulCatalog> readAtConsistency(
             ConsulRequest call, BlockingQueryTopic topic, RequiredPermission... needs) {
         ApiCaller caller = call.caller();
-        if (catalogs.isMirrored() || call.has("stale") || topic.equals(BlockingQueryTopic.NOTHING)) {
+        if (catalogs.isMirrored() || call.has("stale")) {
             return catalogs.read(caller, ReadConsistencyParameters.LOCAL, needs);
         }
         // Spring's health indicator lists the service names, and reports a healthy application as unhealthy on an

@@ -1,13 +1,15 @@
 package io.serviceregistry.node.protocol.consul;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.linecorp.armeria.common.HttpResponse;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.common.ApiErrors;
-import io.serviceregistry.node.protocol.common.RateLimitedLog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
@@ -15,14 +17,15 @@ import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Chooses the Consul node of a caller that names none: its address, or the one node that all such callers share. Warns if that choice makes
- * a request miss its service. Thread-safe and non-blocking.
+ * Chooses the Consul node of a caller that names none: its address, or the one node that all such callers share. If that choice makes
+ * a request miss its service, the error says so. Thread-safe and non-blocking.
  *
  * <p>A service from before the shared node was configured is on the node of its caller's address. That caller still reaches it by its id,
  * and moves it by registering it again.
@@ -33,9 +36,8 @@ record ConsulCallerNodes(
         String sharedName,
         ConsulCatalogCache catalogs,
         ConsulWriteRetrier retrier,
-        RegistrationOperations registrations,
-        RateLimitedLog log) {
-    /** Maximum number of instances with the requested id that are searched for the warning. Every host may use the same id. */
+        RegistrationOperations registrations) {
+    /** Maximum number of instances with the requested id that are searched for that error. Every host may use the same id. */
     private static final int MAX_SCANNED_INSTANCES = 16;
 
     /** The service or check that a request names by its id. */
@@ -98,23 +100,16 @@ record ConsulCallerNodes(
             Optional<ConsulCatalog> known,
             ConsulRequest expected,
             ConsulRequest other) {
-        // A deregistration succeeds without its service. Any other request then fails with an error of this API.
-        boolean deregisters = expected.route().endsWith("/deregister/");
-        boolean removesNothing = deregisters && !subject.isOn(known, expected);
         boolean absentFromOther = !other.node().name().equals(expected.node().name()) && !subject.isOn(known, other);
-        CompletableFuture<HttpResponse> attempt = operation.handler().apply(expected);
-        return attempt.handle((response, failure) -> {
-                    boolean rejected = failure != null && ApiErrors.cause(failure) instanceof ConsulApiException;
-                    if ((failure == null ? deregisters : rejected) && absentFromOther && isOn(subject, other)) {
-                        // A blocking query may already have waited.
-                        return operation.handler().apply(other.withoutParameter("hash"));
-                    }
-                    if (failure == null ? removesNothing : rejected) {
-                        warnIfElsewhere(expected, subject);
-                    }
-                    return attempt;
-                })
-                .thenCompose(result -> result);
+        return operation.handler().apply(expected).exceptionallyCompose(failure -> {
+            if (!(ApiErrors.cause(failure) instanceof ConsulApiException rejection)) {
+                return failedFuture(failure);
+            }
+            return absentFromOther && isOn(subject, other)
+                    // A blocking query may already have waited.
+                    ? operation.handler().apply(other.withoutParameter("hash"))
+                    : explain(rejection, expected, subject).thenCompose(CompletableFuture::failedFuture);
+        });
     }
 
     private boolean isOn(Subject subject, ConsulRequest call) {
@@ -154,21 +149,36 @@ record ConsulCallerNodes(
                         old -> registrations.deregister(call.caller(), null, old.key(), old.leaseId())));
     }
 
-    private void warnIfElsewhere(ConsulRequest call, Subject subject) {
-        String node = call.node().name();
-        catalogs.findCurrent()
-                .filter(catalog -> !subject.isOn(catalog, node))
-                .flatMap(catalog -> subject.onAnyNode(catalog)
+    /** Adds the node that has the subject to an error, if that is the node of another caller, and this caller may see the subject. */
+    private CompletableFuture<ConsulApiException> explain(
+            ConsulApiException error, ConsulRequest call, Subject subject) {
+        List<ConsulInstance> elsewhere =
+                catalogs
+                        .findCurrent()
+                        .filter(catalog -> !subject.isOn(catalog, call.node().name()))
+                        .stream()
+                        .flatMap(subject::onAnyNode)
                         .limit(MAX_SCANNED_INSTANCES)
                         .filter(ConsulCallerNodes::isAgentless)
-                        .findFirst())
-                .ifPresent(other -> log.warn("A request to /v1/" + call.route().replaceFirst("/$", "") + " from "
-                        + call.caller().address() + " did nothing, because the "
-                        + (subject.isCheck() ? "check" : "service") + " ID " + MessageEscaper.quote(subject.id())
-                        + " is on the Consul node " + MessageEscaper.quote(other.node()) + ", and the caller is on "
-                        + MessageEscaper.quote(node) + ". If these callers shared one Consul address, set "
-                        + ConsulConfig.SHARED_NODE_NAME + " to the same name on every node of the registry."
-                        + " To reach the service where it is, put /_node/NAME before /v1"));
+                        .toList();
+        if (elsewhere.isEmpty()) {
+            return completedFuture(error);
+        }
+        return catalogs.read(call.caller(), ReadConsistencyParameters.LOCAL, RequiredPermission.ANY_GRANT)
+                .thenApply(authorized -> authorized
+                        .visibleToAgent(elsewhere.stream())
+                        .findFirst()
+                        .map(other -> new ConsulApiException(
+                                error.status(),
+                                error.getMessage()
+                                        + " (The ID is on the Consul node " + MessageEscaper.quote(other.node())
+                                        + ", and the caller is on "
+                                        + MessageEscaper.quote(call.node().name())
+                                        + ". To reach that node, put /_node/NAME before /v1."
+                                        + " If these callers shared one Consul address, set "
+                                        + ConsulConfig.SHARED_NODE_NAME + ".)"))
+                        .orElse(error))
+                .exceptionally(unreadable -> error);
     }
 
     /** Returns true if a caller without an agent registered the service through the agent endpoints. */

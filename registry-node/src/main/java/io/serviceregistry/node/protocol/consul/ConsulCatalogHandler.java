@@ -2,12 +2,14 @@ package io.serviceregistry.node.protocol.consul;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.serviceregistry.internal.consul.ConsulServiceDefinition;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulDatacenters;
 import io.serviceregistry.node.protocol.consul.kv.ConsulKvStore;
+import io.serviceregistry.node.protocol.consul.model.CheckRestarts;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
@@ -15,6 +17,7 @@ import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
 import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +83,7 @@ record ConsulCatalogHandler(
         });
     }
 
-    /** Serves {@code catalog/deregister}. Succeeds if the service, check or node does not exist. */
+    /** Serves {@code catalog/deregister}. Unlike in Consul, it fails if the service, check or node does not exist. */
     CompletableFuture<Void> deregister(ConsulRequest call) {
         ConsulJsonObject body = call.body();
         String node = nodeName(body);
@@ -95,19 +98,34 @@ record ConsulCatalogHandler(
         }
         return retrier.write(call, authorized -> {
             if (!serviceId.isEmpty()) {
-                return remove(call, authorized.find(node, serviceId).stream());
+                return services.removeService(call, authorized, node, serviceId);
             }
             if (!checkId.isEmpty()) {
                 return services.removeCheck(call, authorized, node, checkId);
             }
-            Stream<ConsulInstance> listings = authorized.requireWritableNode(call, node);
-            return nodes.remove(call, authorized, node, () -> remove(call, listings))
+            List<ConsulInstance> listings =
+                    authorized.requireWritableNode(call, node).toList();
+            boolean exists = !listings.isEmpty()
+                    || authorized.catalog().findStoredNode(node).isPresent();
+            return nodes.remove(
+                            call,
+                            authorized,
+                            node,
+                            () -> ConsulWriteRetrier.sequentially(
+                                    listings.stream(), listing -> services.remove(call, listing)))
                     .thenCompose(removed -> store.map(sessions -> sessions.onNodeDeregistered(call.caller(), node))
-                            .orElse(completedFuture(null)));
+                            .orElse(completedFuture(false)))
+                    .thenAccept(hadSessions -> {
+                        if (!exists && !hadSessions) {
+                            throw ConsulApiException.unknownNode(node);
+                        }
+                    });
         });
     }
 
     private Request parse(ConsulJsonObject body) {
+        Stream.concat(Stream.of(body, body.object("Service")), ConsulRegistration.checksOf(body).stream())
+                .forEach(ConsulJsonObject::requireLocalScope);
         ConsulInstanceData.Node node =
                 ConsulInstanceData.Node.read(nodeName(body), body, "NodeMeta").asExternal(true);
         Map<String, List<ConsulCheckDefinition>> checks = new TreeMap<>();
@@ -120,10 +138,10 @@ record ConsulCatalogHandler(
         if (given.isEmpty()) {
             return new Request(node, skipNode || node.address().isEmpty(), null, checks);
         }
-        ConsulRegistration service = ConsulRegistration.read(
+        ConsulRegistration service = ConsulRegistration.of(
                 node,
-                ConsulRegistration.requireName(ConsulRegistrationHandler.CATALOG_NAME_FIELD, given.text("Service")),
-                given);
+                ConsulServiceDefinition.read(
+                        given, ConsulRegistrationHandler.CATALOG_NAME_FIELD, given.text("Service")));
         List<ConsulCheckDefinition> own =
                 Objects.requireNonNullElse(checks.remove(service.service().id()), List.of());
         return new Request(node, skipNode, service.with(own), checks);
@@ -178,12 +196,19 @@ record ConsulCatalogHandler(
             return completedFuture(authorized);
         }
         ConsulRegistration current = ConsulNodeHandler.current(authorized, request.node());
+        // The id decides whose heartbeats are accepted, so another one would lock the agent out.
+        ConsulInstanceData.Node fields = authorized
+                .catalog()
+                .findStoredNode(node.name())
+                .filter(StoredConsulNode::hasAgent)
+                .map(stored -> node.withId(stored.data().id()))
+                .orElse(node);
+        List<ConsulCheckDefinition> checks = request.checks().getOrDefault(NODE_CHECKS, List.of());
         return nodes.put(
                 call,
                 authorized,
-                ConsulNodeHandler.withChecks(
-                        keep ? current : current.withNode(node),
-                        request.checks().getOrDefault(NODE_CHECKS, List.of())));
+                ConsulNodeHandler.withChecks(keep ? current : current.withNode(fields), checks),
+                CheckRestarts.of(checks));
     }
 
     private CompletableFuture<Void> addChecks(
@@ -195,10 +220,6 @@ record ConsulCatalogHandler(
                         authorized,
                         ConsulRegistrationHandler.requireService(authorized, node, serviceId),
                         checks));
-    }
-
-    private CompletableFuture<?> remove(ConsulRequest call, Stream<ConsulInstance> listings) {
-        return ConsulWriteRetrier.sequentially(listings, listing -> services.remove(call, listing));
     }
 
     private String nodeName(ConsulJsonObject body) {

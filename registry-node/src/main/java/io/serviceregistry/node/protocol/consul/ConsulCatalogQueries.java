@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpResponse;
+import io.serviceregistry.internal.consul.ConsulFilterParser;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.view.InstanceRows;
 import io.serviceregistry.node.api.view.TrafficGroup;
@@ -40,12 +41,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Serves the reads of Consul's {@code /v1/catalog} and {@code /v1/health} endpoints. */
 public record ConsulCatalogQueries(
         ConsulBlockingQueries queries, ConsulJsonBuilder jsonBuilder, ConsulJsonRowCache rowCache, String namespace) {
-    /** The name of the service that represents Consul's own servers. Every unfiltered list of local services includes it. */
+    private static final Pattern PLAIN_NAME = Pattern.compile("[\\w.-]{1,255}");
+
+    /** The name of the service that represents Consul's own servers. The default namespace of the local cluster has it. */
     public static final String CONSUL_SERVICE = ConsulOriginFields.SERVER_SERVICE;
 
     /**
@@ -53,34 +57,44 @@ public record ConsulCatalogQueries(
      * indicator calls it and would report the application as unhealthy on an error.
      */
     CompletableFuture<HttpResponse> services(ConsulRequest call) {
-        if (call.parameters("filter").isEmpty() && call.parameters("node-meta").isEmpty()) {
+        if (isUnfiltered(call)) {
             // Callers without any grant must not occupy blocking query slots.
             RequiredPermission[] needs = call.has("index")
                     ? new RequiredPermission[] {RequiredPermission.ANY_GRANT}
                     : new RequiredPermission[0];
-            return queries.respond(call, BlockingQueryTopic.NAMES, ConsulCatalogQueries::names, needs);
+            return queries.respond(call, BlockingQueryTopic.NAMES, this::names, needs);
         }
-        Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.CATALOG_SELECTORS);
-        return list(call, BlockingQueryTopic.EVERYTHING, authorized -> {
-            Map<String, Set<String>> names = new TreeMap<>();
-            selected(
-                            call,
-                            authorized,
-                            Stream.concat(
-                                    servers(authorized), authorized.catalog().all()))
-                    .filter(listing -> filter.test(jsonBuilder.catalogRow(authorized.catalog(), listing)))
-                    .forEach(listing -> names.computeIfAbsent(listing.name(), name -> new TreeSet<>())
-                            .addAll(listing.document().service().tags()));
-            return names;
-        });
+        Predicate<JsonNode> filter = call.filter(ConsulFilterParser.CATALOG_SELECTORS);
+        return list(call, BlockingQueryTopic.EVERYTHING, authorized -> names(call, authorized, filter));
+    }
+
+    /** Returns the names and tags of the services that match a request and its parsed filter. */
+    Map<String, Set<String>> names(ConsulRequest call, AuthorizedConsulCatalog authorized, Predicate<JsonNode> filter) {
+        if (isUnfiltered(call)) {
+            return names(authorized);
+        }
+        Map<String, Set<String>> names = new TreeMap<>();
+        selected(
+                        call,
+                        authorized,
+                        Stream.concat(servers(authorized), authorized.catalog().all()))
+                .filter(listing -> filter.test(jsonBuilder.catalogRow(authorized.catalog(), listing)))
+                .forEach(listing -> names.computeIfAbsent(listing.name(), name -> new TreeSet<>())
+                        .addAll(listing.tags()));
+        return names;
+    }
+
+    private static boolean isUnfiltered(ConsulRequest call) {
+        return call.parameters("filter").isEmpty()
+                && call.parameters("node-meta").isEmpty();
     }
 
     CompletableFuture<HttpResponse> service(ConsulRequest call) {
-        return ofService(call, ConsulFilterParser.CATALOG_SELECTORS, RowType.CATALOG, false);
+        return ofService(call, RowType.CATALOG);
     }
 
     CompletableFuture<HttpResponse> health(ConsulRequest call) {
-        return ofService(call, ConsulFilterParser.HEALTH_SELECTORS, RowType.HEALTH, call.flag("passing"));
+        return ofService(call, RowType.HEALTH);
     }
 
     /**
@@ -90,9 +104,9 @@ public record ConsulCatalogQueries(
     CompletableFuture<HttpResponse> checks(ConsulRequest call) {
         Function<AuthorizedConsulCatalog, Object> own = authorized -> serviceChecks(
                         authorized.catalog().ofNode(call.node().name(), call.name()))
-                .filter(ConsulFilterParser.parse(call, ConsulFilterParser.CHECK_SELECTORS))
+                .filter(call.filter(ConsulFilterParser.CHECK_SELECTORS))
                 .toList();
-        return ofService(call, ConsulFilterParser.CHECK_SELECTORS, RowType.CHECKS, false)
+        return ofService(call, RowType.CHECKS)
                 .exceptionallyCompose(failure -> ApiErrors.cause(failure) instanceof AuthorizationException
                                 && !queries.catalogs().isMirrored()
                         ? queries.respondUnshared(
@@ -104,34 +118,45 @@ public record ConsulCatalogQueries(
     }
 
     CompletableFuture<HttpResponse> checksOfNode(ConsulRequest call) {
-        Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.CHECK_SELECTORS);
+        Predicate<JsonNode> filter = call.filter(ConsulFilterParser.CHECK_SELECTORS);
         return listNode(
                 call,
-                authorized -> ConsulResponses.Rows.of(ConsulJsonBuilder.checks(onNode(call, authorized).stream()
-                                .sorted(Comparator.comparing(listing -> !listing.isNodeRecord())))
-                        .map(jsonBuilder::withPeer)
-                        .filter(filter)));
+                authorized -> ConsulResponses.Rows.of(
+                        checksOf(onNode(call, authorized)).filter(filter)));
+    }
+
+    /** Returns the checks of a node's record, and then those of its services. */
+    Stream<ObjectNode> checksOf(List<ConsulInstance> onNode) {
+        return ConsulJsonBuilder.checks(
+                        onNode.stream().sorted(Comparator.comparing(listing -> !listing.isNodeRecord())))
+                .map(jsonBuilder::withScope);
+    }
+
+    CompletableFuture<HttpResponse> checksInState(ConsulRequest call) {
+        Predicate<Row> filter = filter(call, ConsulFilterParser.CHECK_SELECTORS);
+        return list(
+                call,
+                BlockingQueryTopic.ofChecks(call.name()),
+                authorized -> new ConsulResponses.Rows(checksInState(call, authorized, filter)));
     }
 
     /** Lists the checks in a state. As in Consul, no check is in any state other than the three statuses, not even in {@code maintenance}. */
-    CompletableFuture<HttpResponse> checksInState(ConsulRequest call) {
+    Stream<byte[]> checksInState(ConsulRequest call, AuthorizedConsulCatalog authorized, Predicate<Row> filter) {
         Set<CheckStatus> states = EnumSet.allOf(CheckStatus.class);
         states.removeIf(status -> !call.name().equals("any") && !call.name().equals(ConsulInstance.statusName(status)));
-        Predicate<Row> filter = filter(call, ConsulFilterParser.CHECK_SELECTORS);
-        BlockingQueryTopic topic = BlockingQueryTopic.ofChecks(call.name());
-        return list(call, topic, authorized -> {
-            ConsulCheckOwners owners =
-                    new ConsulCheckOwners(authorized, queries.servers().instances(authorized));
-            Stream<InstanceView> instances =
-                    topic.equals(BlockingQueryTopic.EVERYTHING) ? owners.all() : owners.failing(call.name());
-            return new ConsulResponses.Rows(checkRows(call, authorized, instances)
-                    .filter(row -> states.contains(row.status()) && filter.test(row))
-                    .map(Row::json));
-        });
+        ConsulCheckOwners owners =
+                new ConsulCheckOwners(authorized, queries.servers().instances(authorized));
+        Stream<InstanceView> instances =
+                BlockingQueryTopic.ofChecks(call.name()).equals(BlockingQueryTopic.EVERYTHING)
+                        ? owners.all()
+                        : owners.failing(call.name());
+        return checkRows(call, authorized, instances)
+                .filter(row -> states.contains(row.status()) && filter.test(row))
+                .map(Row::json);
     }
 
     CompletableFuture<HttpResponse> nodes(ConsulRequest call) {
-        Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.NODE_SELECTORS);
+        Predicate<JsonNode> filter = call.filter(ConsulFilterParser.NODE_SELECTORS);
         BiPredicate<List<String>, ConsulInstanceData.Node> selection = selection(call);
         return list(call, BlockingQueryTopic.NODES, authorized -> {
             List<ConsulInstance> servers = servers(authorized).toList();
@@ -153,7 +178,21 @@ public record ConsulCatalogQueries(
     }
 
     CompletableFuture<HttpResponse> nodeServices(ConsulRequest call) {
-        return ofNode(call, ConsulJsonBuilder.object().putNull("Node").putNull("Services"), Stream::toList);
+        return ofNode(call, noNode(), Stream::toList);
+    }
+
+    static JsonNode noNode() {
+        return ConsulJsonBuilder.object().putNull("Node").putNull("Services");
+    }
+
+    Stream<ObjectNode> servicesOf(List<ConsulInstance> onNode, AuthorizedConsulCatalog authorized) {
+        return onNode.stream()
+                .filter(listing -> !listing.isNodeRecord())
+                .map(each -> jsonBuilder.service(authorized.catalog(), each));
+    }
+
+    List<ConsulInstance> discoverableOnNode(String node, AuthorizedConsulCatalog authorized) {
+        return authorized.discoverableOnNode(node, servers(authorized).toList());
     }
 
     /** Serves {@code catalog/connect} and {@code health/connect}, which find nothing, because Connect services cannot be registered. */
@@ -167,16 +206,13 @@ public record ConsulCatalogQueries(
 
     private CompletableFuture<HttpResponse> ofNode(
             ConsulRequest call, JsonNode ifAbsent, Function<Stream<ObjectNode>, Object> collect) {
-        Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.SERVICE_SELECTORS);
+        Predicate<JsonNode> filter = call.filter(ConsulFilterParser.SERVICE_SELECTORS);
         return listNode(call, authorized -> {
             List<ConsulInstance> listings = onNode(call, authorized);
             if (listings.isEmpty()) {
                 return ifAbsent;
             }
-            Stream<ObjectNode> services = listings.stream()
-                    .filter(listing -> !listing.isNodeRecord())
-                    .map(each -> jsonBuilder.service(authorized.catalog(), each))
-                    .filter(filter);
+            Stream<ObjectNode> services = servicesOf(listings, authorized).filter(filter);
             return Map.of(
                     "Node",
                     jsonBuilder.node(Collections.max(listings, ConsulInstance.BY_TRUST)),
@@ -203,8 +239,7 @@ public record ConsulCatalogQueries(
      * consul-template looks it up. A view of unknown age cannot tell that the node has no services.
      */
     private List<ConsulInstance> onNode(ConsulRequest call, AuthorizedConsulCatalog authorized) {
-        List<ConsulInstance> listings =
-                authorized.discoverableOnNode(call.name(), servers(authorized).toList());
+        List<ConsulInstance> listings = discoverableOnNode(call.name(), authorized);
         return listings.isEmpty() && isOwnNode(call) && !authorized.readView().isAgeUnknown()
                 ? List.of(StoredConsulNode.unstored(namespace, call.node()))
                 : listings;
@@ -218,29 +253,47 @@ public record ConsulCatalogQueries(
         return queries.servers().instances(authorized).map(authorized.catalog()::listing);
     }
 
-    private CompletableFuture<HttpResponse> ofService(
-            ConsulRequest call, String selectors, RowType shape, boolean passing) {
-        Predicate<Row> filter = filter(call, selectors);
-        Predicate<Row> wanted = row ->
-                row.nodeCheckId() == null && (!passing || row.status() == CheckStatus.PASSING) && filter.test(row);
-        BiPredicate<List<String>, ConsulInstanceData.Node> selection = selection(call);
-        var query = new ConsulJsonRowCache.ServiceQuery(
-                jsonBuilder,
-                shape,
-                List.of(
-                        List.of(Boolean.toString(passing)),
-                        call.query().getAll("tag"),
-                        call.parameters("node-meta"),
-                        call.parameters("filter")),
-                instance -> selection.test(instance.tags(), instance.node())
-                        ? instance.rows().stream().filter(wanted).toList()
-                        : List.of());
+    private CompletableFuture<HttpResponse> ofService(ConsulRequest call, RowType shape) {
+        ServiceRead read = serviceRead(call, shape);
         return queries.respond(
                 call,
                 new BlockingQueryTopic(BlockingQueryTopic.Kind.SERVICE, call.name()),
-                authorized -> new ConsulResponses.Rows(
-                        serviceRows(authorized, call.name(), query).map(Row::json)),
+                authorized -> new ConsulResponses.Rows(read.rows(this, authorized)),
                 permission(AccessVerb.DISCOVER, call));
+    }
+
+    /** A parsed request for the rows of one service. */
+    interface ServiceRead {
+        Stream<byte[]> rows(ConsulCatalogQueries queries, AuthorizedConsulCatalog authorized);
+    }
+
+    static ServiceRead serviceRead(ConsulRequest call, RowType shape) {
+        boolean passing = shape == RowType.HEALTH && call.flag("passing");
+        Predicate<Row> filter = filter(
+                call,
+                switch (shape) {
+                    case CATALOG -> ConsulFilterParser.CATALOG_SELECTORS;
+                    case HEALTH -> ConsulFilterParser.HEALTH_SELECTORS;
+                    case CHECKS -> ConsulFilterParser.CHECK_SELECTORS;
+                });
+        Predicate<Row> wanted = row ->
+                row.nodeCheckId() == null && (!passing || row.status() == CheckStatus.PASSING) && filter.test(row);
+        BiPredicate<List<String>, ConsulInstanceData.Node> selection = selection(call);
+        List<List<String>> parameters = List.of(
+                List.of(Boolean.toString(passing)),
+                call.query().getAll("tag"),
+                call.parameters("node-meta"),
+                call.parameters("filter"));
+        return (queries, authorized) -> {
+            var query = new ConsulJsonRowCache.ServiceQuery(
+                    queries.jsonBuilder(),
+                    shape,
+                    parameters,
+                    instance -> selection.test(instance.tags(), instance.node())
+                            ? instance.rows().stream().filter(wanted).toList()
+                            : List.of());
+            return queries.serviceRows(authorized, call.name(), query).map(Row::json);
+        };
     }
 
     private Stream<Row> serviceRows(
@@ -283,11 +336,11 @@ public record ConsulCatalogQueries(
                 }));
     }
 
-    private static Predicate<Row> filter(ConsulRequest call, String selectors) {
+    static Predicate<Row> filter(ConsulRequest call, String selectors) {
         if (call.parameters("filter").isEmpty()) {
             return row -> true;
         }
-        Predicate<JsonNode> filter = ConsulFilterParser.parse(call, selectors);
+        Predicate<JsonNode> filter = call.filter(selectors);
         return row -> filter.test(ConsulResponses.tree(row.json()));
     }
 
@@ -308,7 +361,7 @@ public record ConsulCatalogQueries(
         String service = ConsulServiceNames.toRegistry(name);
         return RequiredPermission.of(
                 verb,
-                service.matches("[\\w.-]{1,255}")
+                PLAIN_NAME.matcher(service).matches()
                         ? new AccessScope(namespace, service)
                         : AccessScope.anyServiceIn(namespace));
     }
@@ -317,9 +370,11 @@ public record ConsulCatalogQueries(
         return permission(verb, namespace, call.name());
     }
 
-    private static Map<String, Set<String>> names(AuthorizedConsulCatalog authorized) {
-        Map<String, Set<String>> names =
-                new TreeMap<>(authorized.readView().origin().isLocal() ? Map.of(CONSUL_SERVICE, Set.of()) : Map.of());
+    private Map<String, Set<String>> names(AuthorizedConsulCatalog authorized) {
+        Map<String, Set<String>> names = new TreeMap<>(
+                queries.servers().listed() && authorized.readView().origin().isLocal()
+                        ? Map.of(CONSUL_SERVICE, Set.of())
+                        : Map.of());
         authorized
                 .catalog()
                 .names()
@@ -337,9 +392,7 @@ public record ConsulCatalogQueries(
     private static Stream<ConsulInstance> selected(
             ConsulRequest call, AuthorizedConsulCatalog authorized, Stream<ConsulInstance> listings) {
         BiPredicate<List<String>, ConsulInstanceData.Node> selection = selection(call);
-        return authorized
-                .discoverable(listings)
-                .filter(listing -> selection.test(listing.document().service().tags(), listing.nodeData()));
+        return authorized.discoverable(listings).filter(listing -> selection.test(listing.tags(), listing.nodeData()));
     }
 
     /**

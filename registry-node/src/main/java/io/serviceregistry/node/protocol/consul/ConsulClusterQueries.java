@@ -6,9 +6,8 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.error.AuthorizationException;
-import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.operation.StatusOperations;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.section.ConsulConfig;
@@ -21,6 +20,7 @@ import io.serviceregistry.node.protocol.consul.catalog.ConsulDatacenters;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /** Serves Consul's status and membership endpoints, presenting the registry's nodes as Consul servers. Needs no quorum. */
 record ConsulClusterQueries(
-        AdminOperations administration,
+        StatusOperations statuses,
         ClusterTopology cluster,
         ConsulCatalogCache catalogs,
         ConsulDatacenters datacenters,
@@ -52,7 +52,7 @@ record ConsulClusterQueries(
                 .exceptionallyCompose(failure -> ApiErrors.cause(failure) instanceof AuthorizationException
                         ? completedFuture(ConsulResponses.json(
                                 HttpStatus.OK,
-                                administration.self().leaderId().isEmpty()
+                                statuses.self().getHeader().getLeaderId().isEmpty()
                                         ? ""
                                         : new HostPort(localAddress.getHostString(), localAddress.getPort())
                                                 .toString()))
@@ -87,7 +87,7 @@ record ConsulClusterQueries(
                                     .put("Datacenter", config.datacenter())
                                     .put("NodeName", node.name())
                                     .put("NodeID", ConsulJsonBuilder.nodeId(node))
-                                    .put("Revision", "service-registry " + status.version())
+                                    .put("Revision", "service-registry " + status.getVersion())
                                     .put("Server", false)
                                     .put("Version", config.version()),
                             "Coord",
@@ -120,8 +120,7 @@ record ConsulClusterQueries(
     /** Lists the servers, the nodes that have an agent, and the caller's node. With {@code wan}, lists only the servers. */
     CompletableFuture<HttpResponse> members(ConsulRequest call) {
         boolean wan = call.flag("wan");
-        return administration
-                .members(call.caller())
+        return statuses.members(call.caller())
                 .thenCompose(reports -> findCatalog(call).thenCompose(catalog -> {
                     Stream<ObjectNode> servers = reports.stream()
                             .map(report -> member(
@@ -176,15 +175,14 @@ record ConsulClusterQueries(
         return member(node.name(), new HostPort(node.address(), 0), "node", failed ? FAILED : ALIVE);
     }
 
-    private String leaderAddress(NodeStatusReport status) {
-        return cluster.find(status.leaderId())
+    private String leaderAddress(StatusResponse status) {
+        return cluster.find(status.getHeader().getLeaderId())
                 .map(leader -> leader.raft().toString())
                 .orElse("");
     }
 
-    private CompletableFuture<HttpResponse> withStatus(ConsulRequest call, Function<NodeStatusReport, Object> body) {
-        return administration
-                .status(call.caller())
+    private CompletableFuture<HttpResponse> withStatus(ConsulRequest call, Function<StatusResponse, Object> body) {
+        return statuses.status(call.caller())
                 .thenApply(status -> ConsulResponses.json(HttpStatus.OK, body.apply(status)));
     }
 

@@ -48,7 +48,8 @@ record ConsulFailoverQueries(
         FederatedCatalog federation,
         ConsulDatacenters datacenters,
         ConsulBlockingQueries queries,
-        ConsulJsonRowCache rowCache) {
+        ConsulJsonRowCache rowCache,
+        ConsulJsonBuilder jsonBuilder) {
     static final String PATH = "query/";
     static final String PATH_SUFFIX = "/execute";
 
@@ -113,8 +114,8 @@ record ConsulFailoverQueries(
     }
 
     private HttpResponse respond(ConsulRequest call, AuthorizedConsulCatalog authorized, Result result) {
-        ConsulJsonBuilder format = new ConsulJsonBuilder(
-                result.datacenter(), !datacenters.peer(call).isEmpty());
+        ConsulJsonBuilder format =
+                jsonBuilder.in(result.datacenter(), !datacenters.peer(call).isEmpty());
         List<ConsulJsonRowCache.EncodedInstance> rows = new ArrayList<>();
         Random random = new Random(queries.random().nextLong());
         List<InstanceView> all = result.instances();

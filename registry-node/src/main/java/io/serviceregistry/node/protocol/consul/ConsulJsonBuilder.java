@@ -25,17 +25,31 @@ import java.util.stream.Stream;
  * Builds the JSON objects of Consul API responses. Arrays and maps are never {@code null}.
  *
  * @param peer true if the request selected the datacenter as a peer, so that nodes, services and checks have a {@code PeerName}
+ * @param namespace the {@code Namespace} of services and checks, or empty to omit it as Consul without namespaces does
  */
-public record ConsulJsonBuilder(String datacenter, boolean peer) {
+public record ConsulJsonBuilder(String datacenter, boolean peer, String namespace) {
     private static final JsonMapper JSON = new JsonMapper();
     private static final List<String> NETWORKS = List.of("lan", "wan");
 
     public ConsulJsonBuilder(String datacenter) {
-        this(datacenter, false);
+        this(datacenter, false, "");
     }
 
-    /** Adds the {@code PeerName} to a node, service or check, if there is one. */
-    ObjectNode withPeer(ObjectNode json) {
+    /** Returns a builder for the same namespace in a datacenter. */
+    ConsulJsonBuilder in(String other, boolean isPeer) {
+        return new ConsulJsonBuilder(other, isPeer, namespace);
+    }
+
+    /** Adds the {@code PeerName} and the {@code Namespace} to a service or check, if there are any. */
+    ObjectNode withScope(ObjectNode json) {
+        return withPeer(withNamespace(json));
+    }
+
+    ObjectNode withNamespace(ObjectNode json) {
+        return namespace.isEmpty() ? json : json.put("Namespace", namespace);
+    }
+
+    private ObjectNode withPeer(ObjectNode json) {
         return peer ? json.put("PeerName", datacenter) : json;
     }
 
@@ -73,7 +87,7 @@ public record ConsulJsonBuilder(String datacenter, boolean peer) {
     }
 
     ObjectNode service(ConsulCatalog catalog, ConsulInstance listing) {
-        return withIndexes(withPeer(definition(catalog, listing)).put("Datacenter", datacenter), listing);
+        return withIndexes(withScope(definition(catalog, listing)).put("Datacenter", datacenter), listing);
     }
 
     /** Returns a service definition in the form that {@code catalog/register} accepts. */
@@ -86,7 +100,7 @@ public record ConsulJsonBuilder(String datacenter, boolean peer) {
                 .put("Address", service.address())
                 .put("Port", service.port())
                 .put("EnableTagOverride", service.tagOverride());
-        service.tags().forEach(json.putArray("Tags")::add);
+        listing.tags().forEach(json.putArray("Tags")::add);
         listing.meta().forEach(json.putObject("Meta")::put);
         json.putObject("Weights").put("Passing", weights.passing()).put("Warning", weights.warning());
         ObjectNode tagged = json.putObject("TaggedAddresses");
@@ -105,6 +119,9 @@ public record ConsulJsonBuilder(String datacenter, boolean peer) {
                         .put("Name", each.name())
                         .put("Port", each.port())
                         .put("Default", each.primary()));
+        if (!service.socketPath().isEmpty()) {
+            json.put("SocketPath", service.socketPath());
+        }
         if (!service.region().isEmpty() || !service.zone().isEmpty()) {
             json.putObject("Locality").put("Region", service.region()).put("Zone", service.zone());
         }
@@ -126,7 +143,7 @@ public record ConsulJsonBuilder(String datacenter, boolean peer) {
         definition(catalog, listing)
                 .properties()
                 .forEach(field -> json.set("Service" + field.getKey().replace("Service", "Name"), field.getValue()));
-        return withIndexes(json, listing);
+        return withIndexes(withNamespace(json), listing);
     }
 
     /** Returns an element of {@code health/service}. */
@@ -134,7 +151,7 @@ public record ConsulJsonBuilder(String datacenter, boolean peer) {
         ObjectNode json = object();
         json.set("Node", node(listing));
         json.set("Service", service(catalog, listing));
-        checks(Stream.of(listing)).map(this::withPeer).forEach(json.putArray("Checks")::add);
+        checks(Stream.of(listing)).map(this::withScope).forEach(json.putArray("Checks")::add);
         return json;
     }
 
@@ -165,8 +182,7 @@ public record ConsulJsonBuilder(String datacenter, boolean peer) {
                 .put("ServiceID", nodeCheck ? "" : listing.id())
                 .put("ServiceName", nodeCheck ? "" : listing.name())
                 .put("Type", label.type());
-        (nodeCheck ? List.<String>of() : listing.document().service().tags())
-                .forEach(json.putArray("ServiceTags")::add);
+        (nodeCheck ? List.<String>of() : listing.tags()).forEach(json.putArray("ServiceTags")::add);
         json.set("Definition", CatalogCheckSecrets.hide(label.definition()));
         StoredConsulNode stored = listing.storedNode();
         return withIndexes(json, nodeCheck && stored != null ? stored.record() : listing);

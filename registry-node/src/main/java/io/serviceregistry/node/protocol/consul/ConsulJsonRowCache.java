@@ -180,12 +180,11 @@ final class ConsulJsonRowCache {
             case CHECKS ->
                 listing.checks().stream()
                         .map(check -> new Row(
-                                ConsulResponses.bytes(jsonBuilder.withPeer(ConsulJsonBuilder.check(listing, check))),
+                                ConsulResponses.bytes(jsonBuilder.withScope(ConsulJsonBuilder.check(listing, check))),
                                 check.status(),
                                 check.ofNode() ? check.label().id() : null))
                         .toList();
         };
-        return new EncodedInstance(
-                listing.nodeData(), listing.document().service().tags(), rows);
+        return new EncodedInstance(listing.nodeData(), listing.tags(), rows);
     }
 }

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.protocol.consul;
 
-import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.operation.OverrideOperations;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.core.catalog.StatusOverride;
@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.protocol.common.ConditionalWrites;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
+import io.serviceregistry.node.protocol.consul.model.CheckRestarts;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
 record ConsulMaintenanceHandler(
         ConsulWriteRetrier retrier,
         RegistrationOperations registrations,
-        AdminOperations administration,
+        OverrideOperations overrides,
         ConsulNodeHandler nodes) {
     CompletableFuture<Void> setForService(ConsulRequest call) {
         String reason = reason(call);
@@ -47,7 +48,7 @@ record ConsulMaintenanceHandler(
                     || !authorized.may(AccessVerb.OPERATE, listing)) {
                 return set;
             }
-            return set.thenCompose(done -> administration.clearOverride(call.caller(), null, override.scope()));
+            return set.thenCompose(done -> overrides.clearStatus(call.caller(), null, override.scope()));
         });
     }
 
@@ -73,8 +74,8 @@ record ConsulMaintenanceHandler(
             if (!authorized.mayWriteNode(name) && !wasStored && (!listings.isEmpty() || reason.isEmpty())) {
                 return setServices.get();
             }
-            Supplier<CompletableFuture<?>> setNode =
-                    () -> nodes.put(call, authorized, node.with(new ConsulInstanceData.Maintenance(reason, "")));
+            Supplier<CompletableFuture<?>> setNode = () -> nodes.put(
+                    call, authorized, node.with(new ConsulInstanceData.Maintenance(reason, "")), CheckRestarts.NONE);
             // In this order, the services are OUT_OF_SERVICE for as long as the node is in maintenance, and never DOWN.
             return reason.isEmpty() || wasStored
                     ? setNode.get().thenCompose(done -> setServices.get())

@@ -15,6 +15,7 @@ import io.serviceregistry.node.protocol.common.ConsulOriginFields;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeSynchronizer;
+import io.serviceregistry.node.protocol.consul.model.CheckRestarts;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
@@ -57,6 +58,13 @@ record ConsulNodeHandler(
         return retrier.write(call, authorized -> {
             StoredConsulNode stored =
                     authorized.catalog().findStoredNode(given.name()).orElse(null);
+            if (stored != null && stored.hasOtherAgentThan(given.id()) && authorized.mayWriteNode(given.name())) {
+                throw new ConsulApiException(
+                        409,
+                        "The node name " + MessageEscaper.quote(given.name()) + " belongs to another agent, at "
+                                + stored.data().address()
+                                + ": give one of them another name, or wait until it has stopped");
+            }
             ConsulInstanceData.Node node =
                     stored != null && stored.isDefined() ? stored.data().updatedBy(body) : given;
             if (stored != null && authorized.mayWriteNode(node.name()) && stored.canRenew(node, ttlMillis)) {
@@ -71,7 +79,8 @@ record ConsulNodeHandler(
                             Stream.of(StoredConsulNode.heartbeatCheck(ttlMillis)),
                             current.checks().stream().filter(check -> !isSerfHealth(check)))
                     .toList();
-            return write(call, authorized, current.with(checks));
+            return write(
+                    call, authorized, current.with(checks), new CheckRestarts(Set.of(StoredConsulNode.SERF_HEALTH)));
         });
     }
 
@@ -111,7 +120,11 @@ record ConsulNodeHandler(
         return retrier.write(call, authorized -> {
             Stream<ConsulInstance> writable = authorized.requireWritableNode(call, node);
             if (authorized.catalog().findStoredNode(node).isEmpty()) {
-                return deregister(call.caller(), writable.filter(ConsulInstance::followsNode));
+                List<ConsulInstance> services =
+                        writable.filter(ConsulInstance::followsNode).toList();
+                return services.isEmpty()
+                        ? ConsulRegistrationHandler.nothingRemoved(call, ConsulApiException.unknownNode(node))
+                        : deregister(call.caller(), services.stream());
             }
             return remove(
                     call,
@@ -153,7 +166,7 @@ record ConsulNodeHandler(
      * store is derived from its services again.
      */
     CompletableFuture<AuthorizedConsulCatalog> put(
-            ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulRegistration node) {
+            ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulRegistration node, CheckRestarts restarts) {
         if (needsNoWrite(call, authorized, node)) {
             return completedFuture(authorized);
         }
@@ -161,7 +174,7 @@ record ConsulNodeHandler(
         CompletableFuture<ConsulCatalog> written = isEmpty(node)
                 ? remove(call, authorized, name, () -> completedFuture(true))
                         .thenCompose(done -> synchronizer.syncNode(name))
-                : write(call, authorized, node);
+                : write(call, authorized, node, restarts);
         return written.thenApply(catalog -> new AuthorizedConsulCatalog(catalog, authorized.readView()));
     }
 
@@ -169,7 +182,7 @@ record ConsulNodeHandler(
     CompletableFuture<?> putCheck(ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulCheckDefinition check) {
         ConsulRegistration node = withChecks(current(authorized, call.node()), List.of(check));
         if (!needsNoWrite(call, authorized, node)) {
-            return put(call, authorized, node);
+            return put(call, authorized, node, CheckRestarts.of(List.of(check)));
         }
         StoredConsulNode stored =
                 authorized.catalog().findStoredNode(node.node().name()).orElseThrow();
@@ -215,20 +228,28 @@ record ConsulNodeHandler(
     }
 
     private CompletableFuture<ConsulCatalog> write(
-            ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulRegistration given) {
+            ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulRegistration given, CheckRestarts restarts) {
         ConsulRegistration node = sorted(given);
         String name = node.node().name();
         ConsulCatalog catalog = authorized.catalog();
         authorized.requireUniqueChecks(node, true);
-        InstanceSpec.Builder draft = node.toValidDraft(ConsulOriginFields.nodeNamespace(catalog.namespace()), "Node");
+        ConsulInstance old =
+                catalog.findStoredNode(name).map(StoredConsulNode::record).orElse(null);
+        InstanceSpec.Builder draft = (old == null ? node : restarts.applyTo(node, old))
+                .toValidDraft(ConsulOriginFields.nodeNamespace(catalog.namespace()), "Node");
+        long seenRevision = ConsulRegistrationHandler.seenRevision(catalog, draft);
+        boolean keepsLease = old != null
+                && old.spec().ttlMillis() != InstanceSpec.NO_TTL
+                && restarts.keepsLease(node, old, catalog.view().featureLevel());
         return registrations
                 .registerOnBehalf(
                         call.caller(),
                         "register the Consul node " + MessageEscaper.quote(name),
                         authorized.nodePermission(name),
                         null,
-                        RegistrationOperations.replacement(
-                                draft.build(), ConsulRegistrationHandler.seenRevision(catalog, draft)))
+                        keepsLease
+                                ? RegistrationOperations.redefinition(draft.build(), seenRevision)
+                                : RegistrationOperations.replacement(draft.build(), seenRevision))
                 .thenCompose(done -> synchronizer.syncNode(name));
     }
 

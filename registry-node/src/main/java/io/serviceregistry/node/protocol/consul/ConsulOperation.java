@@ -56,7 +56,10 @@ record ConsulOperation(Methods methods, String path, Function<ConsulRequest, Com
             return requested.startsWith(path)
                     && requested.substring(path.length()).endsWith(ConsulFailoverQueries.PATH_SUFFIX);
         }
-        return hasNameParameter() ? (requested + '/').startsWith(path) : requested.equals(path);
+        if (!hasNameParameter()) {
+            return requested.equals(path);
+        }
+        return requested.length() == path.length() - 1 ? path.startsWith(requested) : requested.startsWith(path);
     }
 
     HttpMethod method() {

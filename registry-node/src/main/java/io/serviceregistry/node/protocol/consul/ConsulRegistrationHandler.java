@@ -11,9 +11,10 @@ import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.config.value.ProxyProtocolSources;
 import io.serviceregistry.node.config.value.TrustedProxies;
+import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
-import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
@@ -21,6 +22,7 @@ import io.serviceregistry.node.protocol.common.ConditionalWrites;
 import io.serviceregistry.node.protocol.common.RateLimitedLog;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
+import io.serviceregistry.node.protocol.consul.model.CheckRestarts;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
 import io.serviceregistry.node.protocol.consul.model.ConsulFieldErrors;
@@ -67,20 +69,9 @@ public record ConsulRegistrationHandler(
                         .thenRun(() -> warnIfHostChanged(call, authorized, registration)));
     }
 
-    /** Serves {@code agent/service/deregister}. As in Consul, it succeeds if the service does not exist. */
     CompletableFuture<Void> deregister(ConsulRequest call) {
-        String node = call.node().name();
         return retrier.write(
-                call,
-                authorized -> ConsulWriteRetrier.sequentially(
-                        authorized
-                                .find(node, call.name())
-                                // The write rejects a caller that can see the service, but may not remove it.
-                                .or(() -> authorized
-                                        .discoverable(authorized.catalog().withId(node, call.name()))
-                                        .findFirst())
-                                .stream(),
-                        listing -> remove(call, listing)));
+                call, authorized -> removeService(call, authorized, call.node().name(), call.name()));
     }
 
     CompletableFuture<Void> registerCheck(ConsulRequest call) {
@@ -104,7 +95,6 @@ public record ConsulRegistrationHandler(
         });
     }
 
-    /** Serves {@code agent/check/deregister}. As in Consul, it succeeds if the check does not exist. */
     CompletableFuture<Void> deregisterCheck(ConsulRequest call) {
         return retrier.write(
                 call, authorized -> removeCheck(call, authorized, call.node().name(), call.name()));
@@ -147,7 +137,12 @@ public record ConsulRegistrationHandler(
                 .orElseGet(() ->
                         given.with(new ConsulInstanceData.Maintenance("", nodeMaintenanceReason(node, authorized))));
         ConsulInstanceData.Node data = nodeOf(given, catalog);
-        return put(call, authorized, registration.withNode(data.asGuest(!authorized.mayClaim(call, node))))
+        return put(
+                        call,
+                        authorized,
+                        registration.withNode(data.asGuest(!authorized.mayClaim(call, node))),
+                        CheckRestarts.of(given.checks()),
+                        true)
                 .thenCompose(done -> ConsulWriteRetrier.sequentially(renamed.stream(), old -> remove(call, old)));
     }
 
@@ -221,63 +216,119 @@ public record ConsulRegistrationHandler(
             ConsulInstance listing,
             List<ConsulCheckDefinition> checks) {
         ConsulRegistration current = ConsulRegistration.of(listing);
-        return put(call, authorized, current.with(checks).mergeChecks(current.checks(), check -> true));
+        return put(
+                call,
+                authorized,
+                current.with(checks).mergeChecks(current.checks(), check -> true),
+                CheckRestarts.of(checks),
+                false);
     }
 
-    /** Removes a check from a service or a node, if it exists. */
+    CompletableFuture<?> removeService(ConsulRequest call, AuthorizedConsulCatalog authorized, String node, String id) {
+        return authorized
+                .find(node, id)
+                // The write rejects a caller that can see the service, but may not remove it.
+                .or(() -> authorized
+                        .discoverable(authorized.catalog().withId(node, id))
+                        .findFirst())
+                .<CompletableFuture<?>>map(listing -> remove(call, listing))
+                .orElseGet(() -> nothingRemoved(call, ConsulApiException.unknown("service", id)));
+    }
+
+    /**
+     * Fails a deregistration that has no target, unless an agent makes it. An agent has found the target in its own state, and must be
+     * able to drop an entry that the catalog has rejected or lost.
+     */
+    static CompletableFuture<?> nothingRemoved(ConsulRequest call, ConsulApiException unknown) {
+        return call.route().startsWith("agent/") && call.isFromAgent()
+                ? completedFuture(true)
+                : CompletableFuture.failedFuture(unknown);
+    }
+
+    /** Removes a check from a service or a node. */
     CompletableFuture<?> removeCheck(
             ConsulRequest call, AuthorizedConsulCatalog authorized, String node, String checkId) {
         ConsulInstance listing = authorized.findByCheck(node, checkId).orElse(null);
         if (listing == null) {
             authorized.requireNoReadOnlyCheck(node, checkId);
-            return completedFuture(true);
+            return nothingRemoved(call, ConsulApiException.unknown("check", checkId));
         }
         ConsulRegistration current = ConsulRegistration.of(listing);
         ConsulRegistration remaining = current.with(current.checks().stream()
                 .filter(check -> !check.label().id().equals(checkId))
                 .toList());
-        return listing.isNodeRecord() ? nodes.put(call, authorized, remaining) : put(call, authorized, remaining);
+        return listing.isNodeRecord()
+                ? nodes.put(call, authorized, remaining, CheckRestarts.NONE)
+                : put(call, authorized, remaining, CheckRestarts.NONE, false);
     }
 
-    /** Writes a full registration. Check changes need one too, because they affect endpoints and the TTL, which an update cannot change. */
+    /**
+     * Writes a full registration. Check changes need one too, because they affect endpoints and the TTL, which an update cannot change.
+     *
+     * @param ofService false if the request only changes checks
+     */
     private CompletableFuture<?> put(
-            ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulRegistration registration) {
+            ConsulRequest call,
+            AuthorizedConsulCatalog authorized,
+            ConsulRegistration registration,
+            CheckRestarts restarts,
+            boolean ofService) {
         ConsulCatalog catalog = authorized.catalog();
         authorized.requireUniqueChecks(registration, false);
         ConsulRegistration onNode = registration.withNode(StoredConsulNode.applyTo(
                 registration.node(),
                 catalog.storedNodes().get(registration.node().name())));
         try {
-            InstanceSpec.Builder draft = onNode.toDraft(catalog.namespace(), false);
-            Instance stored =
-                    catalog.view().find(draft.key()).map(InstanceView::instance).orElse(null);
-            return stored != null
-                            && ProbeAuthorizer.keepsConfinement(
-                                    stored.spec(),
-                                    call.caller().address(),
-                                    authorized.readView().permissions(),
-                                    AccessScope.of(stored.key().service()))
-                            && RepeatedRegistration.changesNothing(
-                                    stored,
-                                    InstanceValidator.spec("instance", draft),
-                                    authorized.readView().state().timeMillis())
-                    ? renew(call.caller(), stored)
-                    : replace(registrations, call.caller(), catalog, draft);
+            ConsulInstance old = catalog.view()
+                    .find(onNode.key(catalog.namespace()))
+                    .map(ConsulInstance::of)
+                    .filter(ConsulInstance::followsNode)
+                    .orElse(null);
+            if (old == null) {
+                return replace(registrations, call.caller(), catalog, onNode.toDraft(catalog.namespace(), false));
+            }
+            Instance stored = old.view().instance();
+            InstanceSpec.Builder draft = restarts.applyTo(onNode, old).toDraft(catalog.namespace(), false);
+            InstanceSpec requested = InstanceValidator.spec("instance", draft);
+            if (ProbeAuthorizer.keepsConfinement(
+                            stored.spec(),
+                            call.caller().address(),
+                            authorized.readView().permissions(),
+                            AccessScope.of(stored.key().service()))
+                    && RepeatedRegistration.changesNothing(
+                            stored,
+                            requested,
+                            restarts,
+                            authorized.readView().state().timeMillis())) {
+                return repeat(call.caller(), stored, restarts.restartsLease(onNode));
+            }
+            return restarts.keepsLease(onNode, old, catalog.view().featureLevel())
+                            && !(ofService && needsNewLease(stored.spec()))
+                    ? registrations.redefine(call.caller(), draft, stored.modifiedRevision())
+                    : registrations.replace(call.caller(), draft, stored.modifiedRevision());
         } catch (FieldValidationException e) {
             throw ConsulFieldErrors.of(
                     e, registration, call.route().startsWith("catalog/") ? CATALOG_NAME_FIELD : "Name");
         }
     }
 
-    /** Authorizes a repeated registration like any other, and restarts the TTL as a new lease would. */
-    private CompletableFuture<?> renew(ApiCaller caller, Instance stored) {
+    /**
+     * Returns false if the registration of a service must spare a lease whose check it does not mention. A service whose removal is pending needs the whole delay again.
+     */
+    private static boolean needsNewLease(InstanceSpec stored) {
+        return stored.ttlMillis() == InstanceSpec.NO_TTL
+                || stored.checks().stream().anyMatch(HealthCheck::isPendingRemoval);
+    }
+
+    /** Authorizes a repeated registration like any other. */
+    private CompletableFuture<?> repeat(ApiCaller caller, Instance stored, boolean restartsLease) {
         return registrations.forward(
                 caller,
                 "register " + stored.key() + " (unchanged)",
-                () -> stored.spec().ttlMillis() == InstanceSpec.NO_TTL
-                        ? completedFuture(true)
-                        : ConditionalWrites.renew(registrations, caller, stored.leaseId())
-                                .thenApply(renewed -> true),
+                () -> restartsLease
+                        ? ConditionalWrites.renew(registrations, caller, stored.leaseId())
+                                .thenApply(renewed -> true)
+                        : completedFuture(true),
                 RequiredPermission.of(AccessVerb.REGISTER, stored.key().service()));
     }
 
@@ -298,10 +349,15 @@ public record ConsulRegistrationHandler(
                 .orElse(0L);
     }
 
+    /** Removes an instance. An agent that removes one for a critical check sends the reason as {@code crashed}. */
     CompletableFuture<?> remove(ConsulRequest call, ConsulInstance listing) {
         if (config.bridge().isPresent()) {
             listing.requireNotCopied();
         }
-        return registrations.deregister(call.caller(), null, listing.key(), listing.leaseId());
+        return registrations.deregister(
+                call.caller(),
+                null,
+                new DeregisterInstance(
+                        listing.key(), listing.leaseId(), call.parameter("crashed"), call.has("crashed")));
     }
 }

@@ -14,7 +14,6 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.consumer.ConsumerProtocol;
-import io.serviceregistry.node.protocol.consul.catalog.ConsulDatacenters;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
@@ -34,16 +33,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Routes a Consul API request to its {@link ConsulOperation}, and identifies the caller and its Consul node. The header
+ * Routes a Consul API request to its {@link ConsulOperation} and namespace, and identifies the caller and its Consul node. The header
  * {@code X-Registry-Node} or the path prefix {@code /_node/NAME} names the node. Otherwise {@link ConsulCallerNodes} chooses it.
  */
-record ConsulRoutes(
-        List<ConsulOperation> operations,
-        ConsulDatacenters datacenters,
-        ConsulCallerNodes callerNodes,
-        Clock clock,
-        Executor costlyFilters)
-        implements HttpRoutes {
+record ConsulRoutes(ConsulNamespaces namespaces, Clock clock, Executor costlyFilters) implements HttpRoutes {
     /**
      * The path prefixes below {@code /v1/} that are reserved for the Consul API, whether supported or not. {@code /v1/status} itself
      * belongs to the REST API.
@@ -65,7 +58,14 @@ record ConsulRoutes(
             "coordinate",
             "operator",
             "snapshot",
-            "discovery-chain");
+            "discovery-chain",
+            "peering",
+            "peerings",
+            "partition",
+            "partitions",
+            "exported-services",
+            "imported-services",
+            "internal");
 
     private static final Pattern PATH = Pattern.compile("(?:/+_node/+([^/]+))?/+v1/+(.*)");
     private static final Pattern NODE = Pattern.compile(ConsulConfig.NODE_NAME);
@@ -75,7 +75,7 @@ record ConsulRoutes(
         HttpService service = (context, request) -> HttpResponse.of(MemoryLimitedRequests.aggregate(request)
                 .thenCompose(aggregated -> completedFuture(aggregated)
                         .thenCompose(any -> serve(context, aggregated))
-                        .exceptionally(failure -> ConsulApiException.of(failure).toResponse())));
+                        .exceptionally(ConsulApiException::responseTo)));
         server.serviceUnder("/_node/", service);
         ROOTS.forEach(root -> server.service("/v1/" + root, service).serviceUnder("/v1/" + root + '/', service));
     }
@@ -91,8 +91,9 @@ record ConsulRoutes(
             throw new ConsulApiException(404, "No such path (expected: /v1/... or /_node/NAME/v1/...)");
         }
         String path = parts.group(2);
-        List<ConsulOperation> atPath =
-                operations.stream().filter(each -> each.matches(path)).toList();
+        List<ConsulOperation> atPath = namespaces.configured().operations().stream()
+                .filter(each -> each.matches(path))
+                .toList();
         if (atPath.isEmpty()) {
             throw unsupported(request.headers(), path);
         }
@@ -129,9 +130,8 @@ record ConsulRoutes(
                 operation.path(),
                 name,
                 new FilterBudget(clock, costlyFilters, () -> context.log().isComplete()));
-        requireSupportedTarget(operation, call);
         return MemoryLimitedRequests.handle(
-                context, request, call::caller, () -> callerNodes.serve(operation, call, !node.isEmpty()));
+                context, request, call::caller, () -> namespaces.serve(operation, call, !node.isEmpty()));
     }
 
     /**
@@ -159,23 +159,7 @@ record ConsulRoutes(
                     + " (expected: 1 to 128 of A-Z a-z 0-9 . _ : -)");
         }
         // Strip the IPv6 zone id, which is meaningful only on this machine.
-        String address = caller.address().replaceFirst("%.*", "");
+        String address = caller.address().split("%", 2)[0];
         return new ConsulInstanceData.Node(name.isEmpty() ? address : name, address, Map.of());
-    }
-
-    private void requireSupportedTarget(ConsulOperation operation, ConsulRequest call) {
-        if (operation.method() == HttpMethod.GET && operation.path().startsWith("agent/")) {
-            datacenters.requireKnown(call.parameter("dc")); // as in Consul, these reads always describe the local agent
-        } else if (!operation.readsMirrors()) {
-            datacenters.requireLocal(call.parameter("dc"));
-        }
-        if (!operation.readsMirrors() && !datacenters.peer(call).isEmpty()) {
-            throw ConsulApiException.invalid("?peer is supported only for catalog, health and query reads: omit it");
-        }
-        for (String parameter : List.of("ns", "partition")) {
-            if (!call.parameters(parameter).stream().allMatch("default"::equals)) {
-                throw ConsulApiException.invalid('?' + parameter + " is not supported by this registry: omit it");
-            }
-        }
     }
 }

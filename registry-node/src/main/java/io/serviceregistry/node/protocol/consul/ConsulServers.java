@@ -16,15 +16,20 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Presents the members of the cluster as the instances of the service {@code consul}, each on the Consul node that has the member's id. */
-record ConsulServers(ClusterTopology cluster) {
+/**
+ * Presents the members of the cluster as the instances of the service {@code consul}, each on the Consul node that has the member's id.
+ *
+ * @param listed false in a namespace other than the default one, which has no such service
+ */
+record ConsulServers(ClusterTopology cluster, boolean listed) {
 
     /**
      * Returns the instances that the caller may discover. A node that has not caught up returns none, so that it never seems to know the
      * catalog. The members of a remote cluster are unknown.
      */
     Stream<InstanceView> instances(AuthorizedConsulCatalog authorized) {
-        return authorized.mayDiscover(ConsulOriginFields.SERVER_SERVICE)
+        return listed
+                        && authorized.mayDiscover(ConsulOriginFields.SERVER_SERVICE)
                         && authorized.readView().origin().isLocal()
                         && !authorized.readView().isAgeUnknown()
                 ? cluster.members().stream()

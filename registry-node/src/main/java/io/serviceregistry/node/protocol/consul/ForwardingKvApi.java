@@ -6,10 +6,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.QueryParamsBuilder;
+import io.serviceregistry.node.api.operation.KeyValueOperations;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.core.access.Permissions;
+import io.serviceregistry.node.core.common.QualifiedName;
+import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
@@ -46,7 +50,7 @@ final class ForwardingKvApi implements ConsulKvApi {
      * The namespace in which grants name the resources {@code kv}, {@code session} and {@code event}. It is separate so that
      * {@code discover:*} does not reveal stored secrets.
      */
-    static final String NAMESPACE = "consul-bridge";
+    static final String NAMESPACE = AccessRule.CONSUL_BRIDGE;
 
     /**
      * Limits on concurrent forwarded requests, each of which uses one of the node's reserved file descriptors. Blocking queries and other
@@ -76,7 +80,7 @@ final class ForwardingKvApi implements ConsulKvApi {
         if (call.parameter("index").matches("0*")) {
             return authorizeRead(call)
                     .thenCompose(token -> send(call, target, token, new byte[0]))
-                    .thenApply(AggregatedHttpResponse::toHttpResponse);
+                    .thenCompose(response -> unlessStoredHere(call, response));
         }
         long waitMillis = ConsulReadOptions.waitMillis(call.parameter("wait"));
         // Consul adds up to 1/16 of the wait time as jitter.
@@ -87,7 +91,29 @@ final class ForwardingKvApi implements ConsulKvApi {
                         1,
                         MAX_BLOCKING_QUERIES + " blocking queries",
                         () -> send(call, target, token, new byte[0], timeout, () -> authorizeAgain(call, token))))
-                .thenApply(AggregatedHttpResponse::toHttpResponse);
+                .thenCompose(response -> unlessStoredHere(call, response));
+    }
+
+    /** Fails instead of reporting a key as absent that was stored in the registry before the bridge was set. */
+    private CompletableFuture<HttpResponse> unlessStoredHere(ConsulRequest call, AggregatedHttpResponse response) {
+        if (!call.route().equals("kv/") || !response.status().equals(HttpStatus.NOT_FOUND)) {
+            return completedFuture(response.toHttpResponse());
+        }
+        QualifiedName name = new QualifiedName(catalogs.namespace(), call.name());
+        boolean prefix = call.has("recurse") || call.has("keys");
+        return catalogs.read(call.caller(), ReadConsistencyParameters.LOCAL, permission(AccessVerb.DISCOVER, call))
+                .thenApply(authorized -> {
+                    // A key sorts before all others that it is a prefix of.
+                    if (authorized.readView().view().keys().withPrefix(name).keySet().stream()
+                            .limit(1)
+                            .anyMatch(key -> (prefix || key.equals(name))
+                                    && KeyValueOperations.mayRead(authorized.readView(), key))) {
+                        throw new ConsulApiException(
+                                500,
+                                "Consul lacks this key, but the registry stores it. This node forwards keys to consul.bridge: set kv.enabled: true to serve its own");
+                    }
+                    return response.toHttpResponse();
+                });
     }
 
     @Override

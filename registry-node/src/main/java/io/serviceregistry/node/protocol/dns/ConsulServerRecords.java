@@ -20,9 +20,10 @@ record ConsulServerRecords(DnsConfig config, Supplier<List<ClusterMember>> membe
     /** Returns the records of a name that refers to the local members, or empty if it does not or the caller may not discover them. */
     Optional<DnsRecordSet> find(AuthorizedReadView from, ParsedDnsName subject) {
         String service = ConsulOriginFields.SERVER_SERVICE;
+        String namespace = config.protocol().namespace();
         if (!from.origin().isLocal()
-                || !from.permissions()
-                        .canDiscover(new ServiceKey(config.protocol().namespace(), service))) {
+                || !subject.namespaceOr(namespace).equals(namespace)
+                || !from.permissions().canDiscover(new ServiceKey(namespace, service))) {
             return Optional.empty();
         }
         if (subject.isService()) {

@@ -35,6 +35,10 @@ import java.util.function.UnaryOperator;
  * however stale. NXDOMAIN requires a linearizable read, because resolvers cache it and proxies act on it, whereas SERVFAIL makes both try
  * the next node. A mirror of a remote cluster gives NXDOMAIN only while it is fresh.
  *
+ * <p>A {@linkplain ParsedDnsName#foreign foreign} name is the exception, because musl ends its search after any error other than NXDOMAIN.
+ * A lost quorum or a missing permission would then keep it from resolving any name, also outside the registry. Such a name is confirmed
+ * if possible, and otherwise gets NXDOMAIN from the local view, unless that has a service to which it may refer.
+ *
  * <p>Confined to the DNS thread, where its futures complete.
  */
 final class DnsCatalogLookup {
@@ -88,7 +92,7 @@ final class DnsCatalogLookup {
     private final DnsConfig config;
     private final DnsCatalogs catalogs;
     private final PerClusterState<ClusterRecords> clusters;
-    private final RequiredPermission need;
+    private final RequiredPermission configuredNeed;
     private final ConsulServerRecords servers;
     private final Executor thread;
     private int waiting;
@@ -114,28 +118,35 @@ final class DnsCatalogLookup {
                 catalogs.local(),
                 create.apply(catalogs.local(), host -> host),
                 (remote, mirror) -> create.apply(mirror, host -> zone.fromRemote(host, remote)));
-        // The letter case of the service is not known yet, so its own permission is checked in the view.
-        this.need = RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceOrNodeIn(namespace));
+        this.configuredNeed = RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceOrNodeIn(namespace));
         this.servers = new ConsulServerRecords(config, members);
         this.thread = thread;
     }
 
-    /** Looks up a name in a domain. The future fails if admission control rejects the query or the read fails. */
-    CompletableFuture<LookupResult> find(InetAddress sender, DnsDomain domain, DnsName name) {
-        return find(
-                sender,
-                domain.parse(
-                        name,
-                        label -> label.equals(catalogs.clusterId()) || remotes().contains(label)));
-    }
-
-    /** Looks up a parsed name. The future fails if admission control rejects the query or the read fails. */
-    CompletableFuture<LookupResult> find(InetAddress sender, ParsedDnsName subject) {
-        ApiCaller caller = new ApiCaller(
+    static ApiCaller callerAt(InetAddress sender) {
+        return new ApiCaller(
                 ConsumerProtocol.DNS_ADDRESS_PREFIX + sender.getHostAddress(),
                 TIMEOUT,
                 RequestCredentials.NONE,
                 ConsumerProtocol.DNS);
+    }
+
+    /** Looks up a name in a domain. The future fails if admission control rejects the query or the read fails. */
+    CompletableFuture<LookupResult> find(ApiCaller caller, DnsDomain domain, DnsName name) {
+        return find(
+                caller,
+                domain.parse(
+                        name,
+                        (namespace, label) -> label.equals(catalogs.clusterId())
+                                || remotes(
+                                                namespace.isEmpty()
+                                                        ? config.protocol().namespace()
+                                                        : namespace)
+                                        .contains(label)));
+    }
+
+    /** Looks up a parsed name. The future fails if admission control rejects the query or the read fails. */
+    CompletableFuture<LookupResult> find(ApiCaller caller, ParsedDnsName subject) {
         return switch (subject.scope()) {
             case ONE_CLUSTER -> findInCluster(caller, subject);
             case FAILOVER -> findWithFailover(caller, subject);
@@ -149,8 +160,7 @@ final class DnsCatalogLookup {
     }
 
     private CompletableFuture<LookupResult> findWithFailover(ApiCaller caller, ParsedDnsName subject) {
-        return onThread(() -> catalogs.federation()
-                        .candidates(caller, config.protocol().namespace(), need))
+        return onThread(() -> catalogs.federation().candidates(caller, namespace(subject), need(subject)))
                 .thenCompose(candidates -> {
                     FailoverCandidates.Group chosen = candidates.choose(
                             from -> findService(from, subject)
@@ -159,7 +169,8 @@ final class DnsCatalogLookup {
                             1);
                     AuthorizedReadView from = chosen.from();
                     if (chosen.healthy().isEmpty()) {
-                        boolean conclusive = areAllMirrorsFresh(candidates);
+                        boolean conclusive = areAllMirrorsFresh(candidates, subject)
+                                || candidates.views().stream().allMatch(view -> isForeign(view, subject));
                         return findInCluster(caller, subject)
                                 .thenApply(result -> conclusive ? result : withoutNxdomain(result));
                     }
@@ -172,13 +183,13 @@ final class DnsCatalogLookup {
     }
 
     /** Returns false if a remote cluster may have instances that the candidates lack, because its mirror is stale or not synchronized. */
-    private boolean areAllMirrorsFresh(FailoverCandidates candidates) {
+    private boolean areAllMirrorsFresh(FailoverCandidates candidates, ParsedDnsName subject) {
         return candidates.views().stream()
                 .map(AuthorizedReadView::origin)
                 .filter(origin -> !origin.stale())
                 .map(CatalogOrigin::remoteName)
                 .toList()
-                .containsAll(remotes());
+                .containsAll(remotes(namespace(subject)));
     }
 
     private CompletableFuture<LookupResult> findInCluster(ApiCaller caller, ParsedDnsName subject) {
@@ -187,24 +198,39 @@ final class DnsCatalogLookup {
             if (result.code() != DnsResponseCode.NXDOMAIN || !subject.dependsOnCatalog()) {
                 return CompletableFuture.completedFuture(result);
             }
-            return waiting < MAX_WAITING
-                    ? confirmAbsence(caller, subject, from)
-                    : CompletableFuture.completedFuture(LookupResult.error(DnsResponseCode.SERVFAIL));
+            if (waiting < MAX_WAITING) {
+                return confirmAbsence(caller, subject, from);
+            }
+            return CompletableFuture.completedFuture(
+                    subject.isService() && isForeign(from, subject) ? result : withoutNxdomain(result));
         });
     }
 
     private CompletableFuture<LookupResult> confirmAbsence(
             ApiCaller caller, ParsedDnsName subject, AuthorizedReadView localView) {
         waiting++;
+        boolean foreign = isForeign(localView, subject);
         // An unknown address never gets NXDOMAIN, so it needs only an index that has caught up with the local view.
         return (isStale(localView) || !localView.origin().isLocal() || subject.kind() == ParsedDnsName.Kind.REVERSE
                         ? CompletableFuture.completedFuture(localView)
                         : view(caller, subject, ReadConsistencyParameters.LINEARIZABLE))
+                .exceptionallyCompose(failure -> foreign
+                        ? CompletableFuture.completedFuture(localView)
+                        : CompletableFuture.failedFuture(failure))
                 .thenCompose(from -> subject.needsNodeIndex()
-                        ? clusters.of(from).nodes().catchUp(from).thenApply(done -> findIn(from, subject))
+                        ? clusters.of(from, namespace(subject))
+                                .nodes()
+                                .catchUp(from)
+                                .thenApply(done -> findIn(from, subject))
                         : CompletableFuture.completedFuture(findIn(from, subject)))
-                .thenApply(found -> found.stale() ? withoutNxdomain(found) : found)
+                .thenApply(found -> found.stale() && !foreign ? withoutNxdomain(found) : found)
                 .whenCompleteAsync((found, failure) -> waiting--, thread);
+    }
+
+    private boolean isForeign(AuthorizedReadView from, ParsedDnsName subject) {
+        return subject.foreign()
+                && !(subject.isService()
+                        && clusters.of(from, namespace(subject)).services().hasService(from, subject));
     }
 
     private static LookupResult withoutNxdomain(LookupResult result) {
@@ -213,7 +239,8 @@ final class DnsCatalogLookup {
 
     private CompletableFuture<AuthorizedReadView> view(
             ApiCaller caller, ParsedDnsName subject, ReadConsistencyParameters read) {
-        return onThread(() -> clusters.get(subject.cluster()).catalog().view(caller, read, need));
+        return onThread(() ->
+                clusters.get(subject.cluster(), namespace(subject)).catalog().view(caller, read, need(subject)));
     }
 
     /** Starts a read, and returns a future that completes on the DNS thread. An exception fails the future. */
@@ -227,7 +254,7 @@ final class DnsCatalogLookup {
     }
 
     private LookupResult findIn(AuthorizedReadView from, ParsedDnsName subject) {
-        ClusterRecords cluster = clusters.of(from);
+        ClusterRecords cluster = clusters.of(from, namespace(subject));
         Optional<DnsRecordSet> records = switch (subject.kind()) {
             case APEX, BRANCH -> Optional.of(DnsRecordSet.NONE);
             case SERVICE, TAG_AND_SERVICE ->
@@ -240,7 +267,10 @@ final class DnsCatalogLookup {
             case ADDRESS -> DnsHost.ofHex(subject.name()).map(DnsRecordSet::of);
             case NOTHING -> Optional.empty();
         };
-        if (records.isEmpty() && subject.isService() && cluster.services().isHidden(from, subject)) {
+        if (records.isEmpty()
+                && subject.isService()
+                && !subject.foreign()
+                && cluster.services().isHidden(from, subject)) {
             return LookupResult.error(DnsResponseCode.REFUSED);
         }
         return LookupResult.of(
@@ -248,11 +278,30 @@ final class DnsCatalogLookup {
     }
 
     private Optional<ServiceRecordSet.Selection> findService(AuthorizedReadView from, ParsedDnsName subject) {
-        return clusters.of(from).services().find(from, subject);
+        return clusters.of(from, namespace(subject)).services().find(from, subject);
     }
 
-    private List<String> remotes() {
-        return catalogs.federation().remotes(config.protocol().namespace());
+    private List<String> remotes(String namespace) {
+        return catalogs.federation().remotes(namespace);
+    }
+
+    private String namespace(ParsedDnsName subject) {
+        return subject.namespaceOr(config.protocol().namespace());
+    }
+
+    /**
+     * Returns the permission for a query. The letter case of a service is not known yet, so its own permission is checked in the view. The
+     * names that do not depend on the catalog, such as the targets of SRV records, are needed with the services of any namespace.
+     */
+    private RequiredPermission need(ParsedDnsName subject) {
+        if (subject.dependsOnCatalog() && subject.namespace().isEmpty()) {
+            return configuredNeed;
+        }
+        return RequiredPermission.of(
+                AccessVerb.DISCOVER,
+                subject.dependsOnCatalog()
+                        ? AccessScope.anyServiceOrNodeIn(namespace(subject))
+                        : AccessScope.ANY_SERVICE_OR_NODE);
     }
 
     private static boolean isStale(AuthorizedReadView from) {

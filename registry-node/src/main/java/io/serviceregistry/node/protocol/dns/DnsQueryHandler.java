@@ -1,9 +1,12 @@
 package io.serviceregistry.node.protocol.dns;
 
 import io.serviceregistry.node.api.error.AuthorizationException;
+import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.auth.RateLimitExceededException;
+import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.config.section.DnsConfig;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.error.ApiException;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.dns.DnsCatalogLookup.LookupResult;
 import io.serviceregistry.node.protocol.dns.wire.DnsDomain;
@@ -16,6 +19,7 @@ import io.serviceregistry.node.protocol.dns.wire.HostRecord;
 import io.serviceregistry.node.protocol.dns.wire.ParsedDnsName;
 import io.serviceregistry.node.time.Clock;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +33,8 @@ import org.slf4j.LoggerFactory;
 final class DnsQueryHandler implements DnsMessageHandler {
     private static final Logger LOG = LoggerFactory.getLogger(DnsQueryHandler.class);
     private static final String INTERNAL = "INTERNAL";
+    private static final String DROPPED = "DROPPED";
+    private static final ApiCaller UNKNOWN_SENDER = new ApiCaller("", Duration.ZERO, RequestCredentials.NONE);
 
     private final DnsConfig config;
     private final DnsZone zone;
@@ -61,14 +67,14 @@ final class DnsQueryHandler implements DnsMessageHandler {
     public Optional<CompletableFuture<byte[]>> handle(byte[] message, InetAddress sender, boolean datagram) {
         Optional<DnsQuery> query = DnsQuery.read(message);
         if (query.isEmpty()) {
-            onDropped();
+            operation(DnsRecordType.OTHER).onStreamClosed(DnsCatalogLookup.callerAt(sender), DROPPED);
         }
         return query.map(parsed -> new Exchange(parsed, sender, datagram).respond());
     }
 
     @Override
     public void onDropped() {
-        operation(DnsRecordType.OTHER).onStreamClosed("DROPPED");
+        operation(DnsRecordType.OTHER).onStreamClosed(UNKNOWN_SENDER, DROPPED);
     }
 
     private CallMetricsRecorder.OperationRecorder operation(DnsRecordType type) {
@@ -77,14 +83,14 @@ final class DnsQueryHandler implements DnsMessageHandler {
 
     private final class Exchange {
         private final DnsQuery query;
-        private final InetAddress sender;
+        private final ApiCaller caller;
         private final boolean datagram;
         private final boolean mayRecurse;
         private final long startNanos = clock.monotonicNanos();
 
         Exchange(DnsQuery query, InetAddress sender, boolean datagram) {
             this.query = query;
-            this.sender = sender;
+            this.caller = DnsCatalogLookup.callerAt(sender);
             this.datagram = datagram;
             this.mayRecurse = config.recursion().forwardsFor(sender);
         }
@@ -94,7 +100,7 @@ final class DnsQueryHandler implements DnsMessageHandler {
                 return CompletableFuture.completedFuture(errorResponse(query.status()));
             }
             return zone.findDomain(query.name())
-                    .map(domain -> lookup.find(sender, domain, query.name())
+                    .map(domain -> lookup.find(caller, domain, query.name())
                             .thenCompose(result -> resolveHosts(domain, result))
                             .exceptionally(this::fail))
                     .orElseGet(this::respondOutsideDomains);
@@ -107,7 +113,7 @@ final class DnsQueryHandler implements DnsMessageHandler {
             if (address.isEmpty()) {
                 return forward();
             }
-            return lookup.find(sender, address.get())
+            return lookup.find(caller, address.get())
                     .exceptionally(failure -> LookupResult.error(DnsResponseCode.SERVFAIL))
                     .thenCompose(result -> zone.findPointer(result.records())
                             .map(target -> {
@@ -139,7 +145,7 @@ final class DnsQueryHandler implements DnsMessageHandler {
         }
 
         private CompletableFuture<byte[]> resolveHosts(DnsDomain domain, LookupResult result) {
-            return hosts.resolve(sender, query.type(), result.records())
+            return hosts.resolve(caller, query.type(), result.records())
                     .thenApply(resolved -> resolved.map(chains -> buildResponse(domain, result, chains))
                             .orElseGet(() -> errorResponse(DnsResponseCode.SERVFAIL)));
         }
@@ -158,8 +164,7 @@ final class DnsQueryHandler implements DnsMessageHandler {
             if (cause instanceof AuthorizationException || cause instanceof RateLimitExceededException) {
                 return errorResponse(DnsResponseCode.REFUSED);
             }
-            if (cause instanceof RejectedExecutionException
-                    || !ApiErrors.name(ApiErrors.describe(cause).reason()).equals(INTERNAL)) {
+            if (cause instanceof RejectedExecutionException || cause instanceof ApiException) {
                 return errorResponse(DnsResponseCode.SERVFAIL);
             }
             LOG.error("Unexpected error in a DNS query", cause);
@@ -180,7 +185,7 @@ final class DnsQueryHandler implements DnsMessageHandler {
         }
 
         private void count(String outcome) {
-            operation(query.type()).onResponse(outcome, clock.monotonicNanos() - startNanos);
+            operation(query.type()).onResponse(caller, outcome, clock.monotonicNanos() - startNanos, null);
         }
     }
 

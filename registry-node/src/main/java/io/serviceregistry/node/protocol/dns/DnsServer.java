@@ -83,7 +83,7 @@ public final class DnsServer implements ProtocolServer {
                 .group(loop)
                 .channel(NioDatagramChannel.class)
                 .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
-                .handler(new UdpDnsHandler(handler));
+                .handler(new UdpDnsHandler(handler, listener));
         rebindOnClose(bind(udp), udp, loop);
         bind(new ServerBootstrap()
                 .group(loop)

@@ -29,9 +29,9 @@ final class DnsZone {
     DnsZone(DnsConfig config, String ownHost, Random random) {
         this.domains = config.domains().stream()
                 .sorted(Comparator.comparingInt(String::length).reversed()) // longest first, as domains may be nested
-                .map(domain -> new DnsDomain(domain, config.datacenter()))
+                .map(domain -> new DnsDomain(domain, config))
                 .toList();
-        this.firstDomain = new DnsDomain(config.domains().get(0), config.datacenter());
+        this.firstDomain = new DnsDomain(config.domains().get(0), config);
         this.server = DnsHost.of(ownHost).orElse(new DnsHost(DnsRecordType.CNAME, "invalid"));
         this.random = random;
         this.ttlSeconds = (int) config.ttl().toSeconds();

@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.dns;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.protocol.dns.DnsCatalogLookup.LookupResult;
 import io.serviceregistry.node.protocol.dns.wire.DnsAnswerParser;
 import io.serviceregistry.node.protocol.dns.wire.DnsDomain;
@@ -12,7 +13,6 @@ import io.serviceregistry.node.protocol.dns.wire.DnsRecordType;
 import io.serviceregistry.node.protocol.dns.wire.DnsResponseCode;
 import io.serviceregistry.node.protocol.dns.wire.DnsResponseWriter;
 import io.serviceregistry.node.protocol.dns.wire.HostRecord;
-import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,25 +37,25 @@ record HostResolver(DnsZone zone, DnsCatalogLookup lookup, UpstreamResolver upst
      * response must be SERVFAIL: the chain is a loop, or this node cannot determine whether a name in it exists.
      */
     CompletableFuture<Optional<Map<DnsHost, List<HostRecord>>>> resolve(
-            InetAddress sender, DnsRecordType type, DnsRecordSet records) {
+            ApiCaller caller, DnsRecordType type, DnsRecordSet records) {
         List<DnsHost> names = records.hosts(DnsRecordType.CNAME);
         if (type == DnsRecordType.SRV && names.size() <= MAX_SRV_HOSTS) {
-            return resolveTargets(sender, names).thenApply(Optional::of);
+            return resolveTargets(caller, names).thenApply(Optional::of);
         }
         if ((type != DnsRecordType.A && type != DnsRecordType.AAAA) || records.hasAddress() || names.isEmpty()) {
             return completedFuture(Optional.of(Map.of()));
         }
         DnsHost alias = zone.hosts(records, type, 1).get(0).host();
-        return new Chain(sender, type)
+        return new Chain(caller, type)
                 .follow(alias, Map.of(), MAX_ALIASES)
                 .thenApply(found -> found.map(chain -> Map.of(alias, chain)));
     }
 
     /** Resolves the targets of SRV records. Additional records are optional, so a failure only omits them. */
-    private CompletableFuture<Map<DnsHost, List<HostRecord>>> resolveTargets(InetAddress sender, List<DnsHost> names) {
+    private CompletableFuture<Map<DnsHost, List<HostRecord>>> resolveTargets(ApiCaller caller, List<DnsHost> names) {
         Map<DnsHost, List<HostRecord>> chains = new HashMap<>();
         return CompletableFuture.allOf(names.stream()
-                        .map(name -> new Chain(sender, DnsRecordType.A)
+                        .map(name -> new Chain(caller, DnsRecordType.A)
                                 .follow(name, Map.of(), MAX_ALIASES)
                                 .thenAccept(found -> found.ifPresent(chain -> chains.put(name, chain))))
                         .toArray(CompletableFuture<?>[]::new))
@@ -63,11 +63,11 @@ record HostResolver(DnsZone zone, DnsCatalogLookup lookup, UpstreamResolver upst
     }
 
     private final class Chain {
-        private final InetAddress sender;
+        private final ApiCaller caller;
         private final DnsRecordType type;
 
-        Chain(InetAddress sender, DnsRecordType type) {
-            this.sender = sender;
+        Chain(ApiCaller caller, DnsRecordType type) {
+            this.caller = caller;
             this.type = type;
         }
 
@@ -80,7 +80,7 @@ record HostResolver(DnsZone zone, DnsCatalogLookup lookup, UpstreamResolver upst
             DnsName name = DnsName.of(alias.text());
             DnsDomain domain = zone.findDomain(name).orElse(null);
             if (domain != null) {
-                return lookup.find(sender, domain, name).thenCompose(found -> after(found, aliasesLeft));
+                return lookup.find(caller, domain, name).thenCompose(found -> after(found, aliasesLeft));
             }
             if (!received.isEmpty()) { // a recursive resolver returns the whole chain at once
                 return after(received.getOrDefault(name, List.of()), received, aliasesLeft);

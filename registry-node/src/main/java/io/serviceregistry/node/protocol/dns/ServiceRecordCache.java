@@ -41,7 +41,7 @@ final class ServiceRecordCache {
         List<ParsedDnsName> candidates = candidates(subject);
         for (ParsedDnsName candidate : candidates) {
             ServiceKey service =
-                    CaseInsensitiveLookup.find(from, key(candidate)).orElse(null);
+                    CaseInsensitiveLookup.find(from, key(subject, candidate)).orElse(null);
             if (service != null && (chosen == null || !tagNames.mayShadow(from, chosen, service))) {
                 chosen = service;
                 tag = candidate.tag();
@@ -49,17 +49,24 @@ final class ServiceRecordCache {
         }
         if (chosen == null) {
             // Without instances, the catalog cannot show where the tag ends.
-            candidates.forEach(candidate -> from.recordRead(key(candidate)));
+            candidates.forEach(candidate -> from.recordRead(key(subject, candidate)));
             return Optional.empty();
         }
         from.recordRead(chosen);
         return listed(from.view(), chosen).find(tag);
     }
 
+    /** Returns true if the name may refer to a service that the caller can see, whatever the health and the tags of its instances. */
+    boolean hasService(AuthorizedReadView from, ParsedDnsName subject) {
+        return candidates(subject).stream()
+                .anyMatch(candidate -> CaseInsensitiveLookup.find(from, key(subject, candidate))
+                        .isPresent());
+    }
+
     /** Returns true if the caller lacks the permission to learn whether the service exists. */
     boolean isHidden(AuthorizedReadView from, ParsedDnsName subject) {
         return candidates(subject).stream()
-                .map(this::key)
+                .map(candidate -> key(subject, candidate))
                 .noneMatch(key -> from.permissions().canDiscover(key)
                         || CaseInsensitiveLookup.find(from, key).isPresent());
     }
@@ -77,8 +84,8 @@ final class ServiceRecordCache {
         return candidates;
     }
 
-    private ServiceKey key(ParsedDnsName candidate) {
-        return new ServiceKey(config.protocol().namespace(), candidate.name());
+    private ServiceKey key(ParsedDnsName subject, ParsedDnsName candidate) {
+        return new ServiceKey(subject.namespaceOr(config.protocol().namespace()), candidate.name());
     }
 
     private ServiceRecordSet listed(CatalogView view, ServiceKey key) {

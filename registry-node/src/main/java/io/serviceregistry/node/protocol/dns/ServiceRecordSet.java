@@ -1,6 +1,5 @@
 package io.serviceregistry.node.protocol.dns;
 
-import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.api.view.InstanceRows;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.core.catalog.CheckStatus;
@@ -99,7 +98,7 @@ final class ServiceRecordSet {
             return Optional.empty();
         }
         int live = all.size() - rows.count(new Preserved(tag));
-        boolean liveOnly = live == all.size() || TrafficRule.excludesPreserved(live, all.size());
+        boolean liveOnly = live > 0;
         if (records == null || records.liveOnly != liveOnly) {
             records = new TagRecords(liveOnly);
             for (Listed listed : all) {

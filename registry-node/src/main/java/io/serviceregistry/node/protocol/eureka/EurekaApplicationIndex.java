@@ -1,6 +1,5 @@
 package io.serviceregistry.node.protocol.eureka;
 
-import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.api.view.InstanceRows;
 import io.serviceregistry.node.api.view.TrafficGroup;
 import io.serviceregistry.node.core.catalog.Instance;
@@ -74,15 +73,15 @@ record EurekaApplicationIndex(
         return WeightUnit.largest(weightMisfits);
     }
 
-    /** Returns the expired instances that count as healthy. */
+    /** Returns the retained instances, which are healthy if no other is. */
     List<ModifiedInstance> preserved() {
         return rows.in(TrafficGroup.PRESERVED);
     }
 
     /** Returns true if the {@link #preserved} instances receive no traffic. */
     boolean excludesPreserved() {
-        int healthy = rows.count(EurekaStatus.UP);
-        return TrafficRule.excludesPreserved(healthy - preserved().size(), healthy);
+        return !preserved().isEmpty()
+                && rows.count(EurekaStatus.UP) > preserved().size();
     }
 
     EurekaStatusCounts counts(EurekaRegion region) {

@@ -107,7 +107,7 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
     CompletableFuture<HttpStatus> setOverride(Instance existing, EurekaStatus status) {
         OverrideScope scope = OverrideScope.of(existing.key());
         String reason = "set through Eureka's API";
-        return ok(operations.administration().setOverride(caller, null, scope, status.registryStatus(), reason, "", 0));
+        return ok(operations.overrides().setStatus(caller, null, scope, status.registryStatus(), reason, "", 0));
     }
 
     /** Clears the registry's status override if it applies to this instance only. */
@@ -115,7 +115,7 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
         StatusOverride override = view.override();
         OverrideScope own = OverrideScope.of(view.instance().key());
         return override != null && override.scope().equals(own)
-                ? ok(operations.administration().clearOverride(caller, null, own))
+                ? ok(operations.overrides().clearStatus(caller, null, own))
                 : completedFuture(HttpStatus.OK);
     }
 
@@ -127,7 +127,7 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
     private static Optional<UpdateInstance> asUpdate(Instance existing, EurekaInstance next) {
         EurekaInstance current = EurekaMapper.instance(existing);
         InstanceSpec draft = EurekaMapper.draft(existing.key(), next).build();
-        InstanceSpec spec = existing.spec();
+        InstanceSpec spec = existing.spec().withDeclaredTags();
         if (current.copy() != next.copy()
                 || !current.ttl().equals(next.ttl())
                 || !spec.endpoints().equals(draft.endpoints())

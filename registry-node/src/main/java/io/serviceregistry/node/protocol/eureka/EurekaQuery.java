@@ -134,9 +134,15 @@ record EurekaQuery(Kind kind, String app, String name) {
                 for (InstanceView view : found) {
                     EurekaListEntry listed = new EurekaListEntry(
                             Name.of(view.instance().key()), view, index.weightUnit(), false, from.region());
-                    matching.add(index.excludesPreserved() ? listed.expiredIfPreserved() : listed);
+                    matching.add(
+                            kind == Kind.INSTANCE && index.excludesPreserved() ? listed.expiredIfPreserved() : listed);
                 }
             }
+        }
+        // A VIP can cover a part of an application, or several applications.
+        if (kind != Kind.INSTANCE
+                && matching.stream().anyMatch(listed -> listed.view().isKnownAlive())) {
+            matching.replaceAll(EurekaListEntry::expiredIfPreserved);
         }
         long revision = from.view().from().state().revision();
         return new Result(List.of(), matching, EurekaStatusCounts.of(matching), revision);

@@ -44,6 +44,7 @@ public record CallExecutorSelector(Executor renewals, Executor pool, IntSupplier
             Metadata.Key.of("grpc-encoding", Metadata.ASCII_STRING_MARSHALLER);
     private static final Set<String> LOOKUPS = Set.of(
             DiscoveryServiceGrpc.getDiscoverMethod().getFullMethodName(),
+            DiscoveryServiceGrpc.getGetInstanceMethod().getFullMethodName(),
             FederationServiceGrpc.getDiscoverInClusterMethod().getFullMethodName(),
             FederationServiceGrpc.getDiscoverWithFailoverMethod().getFullMethodName());
     private static final Set<String> RENEWALS = Set.of(

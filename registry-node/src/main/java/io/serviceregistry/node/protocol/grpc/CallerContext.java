@@ -48,6 +48,11 @@ public final class CallerContext implements ServerInterceptor {
         return CALLER.get().withTimeout(CallTimeout.current());
     }
 
+    /** Returns the caller of the current gRPC call, without a timeout. */
+    static ApiCaller withoutTimeout() {
+        return CALLER.get();
+    }
+
     /** Returns the caller of the current streaming call, with a timeout that covers only the start of the stream. */
     public static ApiCaller forStreamStart() {
         return CALLER.get().withTimeout(CallTimeout.forStreamStart());
@@ -86,7 +91,7 @@ public final class CallerContext implements ServerInterceptor {
         };
         ApiCaller caller = new ApiCaller(address, Duration.ZERO, credentials, protocol)
                 .reporting(headers.get(ConsumerHeader.REPORTED_SERVICE))
-                .withReconnect(ReconnectInterceptor.currentSignal());
+                .withSignals(ReconnectInterceptor.currentSignal(), Context.current()::isCancelled);
         return Contexts.interceptCall(withCaller(caller), call, headers, next);
     }
 }

@@ -8,10 +8,10 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.serviceregistry.internal.ErrorCode;
+import io.serviceregistry.node.error.ApiException;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
-import io.serviceregistry.node.protocol.common.ApiErrors.ErrorDetails;
-import io.serviceregistry.node.protocol.common.ApiErrors.StatusMapping;
 
 /** Converts exceptions to gRPC statuses with an {@code ErrorInfo} detail, and a {@code RetryInfo} detail if a later retry may succeed. */
 public final class GrpcErrorMapper {
@@ -25,27 +25,18 @@ public final class GrpcErrorMapper {
      * API.
      */
     public static StatusRuntimeException toStatus(Throwable thrown, CallKind kind) {
-        ErrorDetails failure = ApiErrors.describe(thrown);
-        StatusMapping mapping = ApiErrors.statusMapping(failure.reason());
-        ErrorInfo.Builder info = ErrorInfo.newBuilder()
-                .setDomain(ApiErrors.DOMAIN)
-                .setReason(ApiErrors.name(failure.reason()))
-                .putAllMetadata(failure.metadata());
-        if (kind == CallKind.WRITE) {
-            info.putMetadata(
-                    ApiErrors.OUTCOME, mapping.indeterminate() ? ApiErrors.INDETERMINATE : ApiErrors.NOT_APPLIED);
-        }
+        ApiException error = ApiErrors.describe(thrown);
+        ErrorCode code = error.code();
+        ErrorInfo info = ErrorInfo.newBuilder()
+                .setDomain(ErrorCode.DOMAIN)
+                .setReason(code.name())
+                .putAllMetadata(ApiErrors.metadata(error, kind))
+                .build();
         com.google.rpc.Status.Builder status = com.google.rpc.Status.newBuilder()
-                .setCode(mapping.code().getNumber())
-                .setMessage(ApiErrors.name(failure.reason()) + ": " + failure.message())
-                .addDetails(Any.pack(info.build()));
-        if (mapping.retryMillis() != ApiErrors.NO_RETRY) {
-            status.addDetails(Any.pack(RetryInfo.newBuilder()
-                    .setRetryDelay(Duration.newBuilder()
-                            .setSeconds(mapping.retryMillis() / 1_000)
-                            .setNanos(mapping.retryMillis() % 1_000 * 1_000_000))
-                    .build()));
-        }
+                .setCode(Status.Code.valueOf(code.status().name()).value())
+                .setMessage(code + ": " + error.description())
+                .addDetails(Any.pack(info));
+        code.retryMillis().ifPresent(millis -> status.addDetails(Any.pack(retryInfo(millis))));
         Metadata trailers = new Metadata();
         trailers.put(DETAILS, status.build().toByteArray());
         return new StacklessStatusException(
@@ -53,6 +44,12 @@ public final class GrpcErrorMapper {
                         .withDescription(status.getMessage())
                         .withCause(thrown),
                 trailers);
+    }
+
+    private static RetryInfo retryInfo(int millis) {
+        return RetryInfo.newBuilder()
+                .setRetryDelay(Duration.newBuilder().setSeconds(millis / 1_000).setNanos(millis % 1_000 * 1_000_000))
+                .build();
     }
 
     /** Closes a call that has not started with the error for an exception, and returns a listener that ignores its messages. */

@@ -11,11 +11,13 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder.OperationRecorder;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
+import io.serviceregistry.node.metrics.CallMetricsRecorder.OperationRecorder;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ApiMethodInvoker;
 import io.serviceregistry.node.time.Clock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps a gRPC service to report the outcome and duration of each call to a {@link CallMetricsRecorder}. The recorder of each method is looked up
@@ -24,6 +26,11 @@ import io.serviceregistry.node.time.Clock;
 public record InstrumentedGrpcService(BindableService service, CallMetricsRecorder observer, Clock clock)
         implements BindableService {
     private static final String PROTOCOL = "grpc";
+    private static final Metadata.Key<String> TRACEPARENT =
+            Metadata.Key.of(CallMetricsRecorder.TRACEPARENT, Metadata.ASCII_STRING_MARSHALLER);
+
+    /** More than twice the length of the current version of the header. */
+    private static final int MAX_TRACEPARENT_LENGTH = 128;
 
     @Override
     public ServerServiceDefinition bindService() {
@@ -43,7 +50,7 @@ public record InstrumentedGrpcService(BindableService service, CallMetricsRecord
         boolean timed = method.getMethodDescriptor().getType().serverSendsOneMessage() && !longPoll;
         ServerCallHandler<Q, R> handler = method.getServerCallHandler();
         return method.withServerCallHandler((call, headers) -> {
-            ObservedCall<Q, R> observed = new ObservedCall<>(call, operation, timed, clock);
+            ObservedCall<Q, R> observed = new ObservedCall<>(call, operation, timed, clock, headers.get(TRACEPARENT));
             return new ObservedListener<>(handler.startCall(observed, headers), observed);
         });
     }
@@ -51,6 +58,7 @@ public record InstrumentedGrpcService(BindableService service, CallMetricsRecord
     /** A listener that reports the outcome of a call that its handler does not close. */
     static final class ObservedListener<Q> extends SimpleForwardingServerCallListener<Q> {
         private final ObservedCall<Q, ?> call;
+        private boolean hadMessage;
 
         private ObservedListener(ServerCall.Listener<Q> listener, ObservedCall<Q, ?> call) {
             super(listener);
@@ -63,6 +71,17 @@ public record InstrumentedGrpcService(BindableService service, CallMetricsRecord
         }
 
         @Override
+        public void onMessage(Q message) {
+            if (hadMessage) {
+                call.operation.onStreamMessage(call.caller);
+            } else if (ApiMethodInvoker.declinesToWait(message)) {
+                call.timed = true;
+            }
+            hadMessage = true;
+            super.onMessage(message);
+        }
+
+        @Override
         public void onCancel() {
             call.finished(CallMetricsRecorder.CANCELLED);
             super.onCancel();
@@ -72,15 +91,28 @@ public record InstrumentedGrpcService(BindableService service, CallMetricsRecord
     /** A call that reports its outcome when it is closed or cancelled. */
     private static final class ObservedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private final OperationRecorder operation;
-        private final boolean timed;
+        private final ApiCaller caller = CallerContext.withoutTimeout();
+        private final @Nullable String traceparent;
         private final Clock clock;
         private final long startNanos;
+
+        /** Changes only before the handler receives the request. */
+        private boolean timed;
+
         private boolean finished;
 
-        ObservedCall(ServerCall<Q, R> call, OperationRecorder operation, boolean timed, Clock clock) {
+        ObservedCall(
+                ServerCall<Q, R> call,
+                OperationRecorder operation,
+                boolean timed,
+                Clock clock,
+                @Nullable String traceparent) {
             super(call);
             this.operation = operation;
             this.timed = timed;
+            // An open call must not retain a long header.
+            this.traceparent =
+                    traceparent == null || traceparent.length() > MAX_TRACEPARENT_LENGTH ? null : traceparent;
             this.clock = clock;
             this.startNanos = clock.monotonicNanos();
         }
@@ -100,9 +132,9 @@ public record InstrumentedGrpcService(BindableService service, CallMetricsRecord
                 finished = true;
             }
             if (timed) {
-                operation.onResponse(outcome, clock.monotonicNanos() - startNanos);
+                operation.onResponse(caller, outcome, clock.monotonicNanos() - startNanos, traceparent);
             } else {
-                operation.onStreamClosed(outcome);
+                operation.onStreamClosed(caller, outcome);
             }
         }
 
@@ -111,7 +143,7 @@ public record InstrumentedGrpcService(BindableService service, CallMetricsRecord
             Throwable cause = status.getCause();
             return cause == null
                     ? status.getCode().name()
-                    : ApiErrors.name(ApiErrors.describe(cause).reason());
+                    : ApiErrors.describe(cause).code().name();
         }
     }
 }

@@ -129,7 +129,7 @@ final class LimitedRequestParser<Q, R> implements ServerCallHandler<InputStream,
     private static byte[] read(InputStream message) {
         try {
             return message instanceof KnownLength ? message.readNBytes(message.available()) : message.readAllBytes();
-        } catch (IOException | StackOverflowError e) { // Java 17 recurses for each empty gzip member
+        } catch (IOException | StackOverflowError e) { // the JDK recurses for each empty gzip member
             throw FieldValidationException.describing("request", "cannot be decompressed", "gzip");
         }
     }

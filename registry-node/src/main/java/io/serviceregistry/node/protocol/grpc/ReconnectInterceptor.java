@@ -9,6 +9,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.netty.channel.Channel;
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.net.limits.ConnectionSlot;
 import io.serviceregistry.node.net.limits.ReconnectPolicy;
 import io.serviceregistry.node.net.limits.ReconnectPolicy.Action;
@@ -18,7 +19,6 @@ import io.serviceregistry.node.net.listener.ConnectionAcceptor;
 import io.serviceregistry.node.net.listener.TlsDetectionHandler;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.protocol.common.ApiErrors;
-import io.serviceregistry.proto.v1.ErrorReason;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -80,7 +80,7 @@ public final class ReconnectInterceptor implements ServerInterceptor {
         if (status.getCode() != Status.Code.UNAVAILABLE || cause == null) {
             return false;
         }
-        ErrorReason reason = ApiErrors.describe(cause).reason();
-        return reason == ErrorReason.ERROR_REASON_NO_LEADER || reason == ErrorReason.ERROR_REASON_NO_QUORUM;
+        ErrorCode reason = ApiErrors.describe(cause).code();
+        return reason == ErrorCode.NO_LEADER || reason == ErrorCode.NO_QUORUM;
     }
 }

@@ -1,13 +1,11 @@
 package io.serviceregistry.node.protocol.grpc;
 
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCall.Listener;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
@@ -20,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * and the shutdown would have to wait. Thread-safe.
  */
 final class StreamShutdownInterceptor implements ServerInterceptor {
-    private final Set<ClosableCall<?, ?>> open = ConcurrentHashMap.newKeySet();
+    private final Set<ClosableStream<?, ?>> open = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
 
     StreamShutdownInterceptor(AdmissionControl admission) {
@@ -29,7 +27,7 @@ final class StreamShutdownInterceptor implements ServerInterceptor {
 
     private void closeAll() {
         stopped = true;
-        open.forEach(ClosableCall::closeForShutdown);
+        open.forEach(StreamShutdownInterceptor::closeForShutdown);
     }
 
     @Override
@@ -37,11 +35,11 @@ final class StreamShutdownInterceptor implements ServerInterceptor {
         if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
             return next.startCall(call, headers);
         }
-        ClosableCall<Q, R> stream = new ClosableCall<>(call);
+        ClosableStream<Q, R> stream = new ClosableStream<>(call);
         open.add(stream);
         Listener<Q> listener = next.startCall(stream, headers);
         if (stopped) {
-            stream.closeForShutdown(); // closeAll may have missed this stream
+            closeForShutdown(stream); // closeAll may have missed this stream
         }
         return new SimpleForwardingServerCallListener<>(listener) {
             @Override
@@ -58,39 +56,8 @@ final class StreamShutdownInterceptor implements ServerInterceptor {
         };
     }
 
-    /** A call that drops any headers and messages that its service sends after the call was closed. */
-    private static final class ClosableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
-        private boolean closed;
-
-        ClosableCall(ServerCall<Q, R> call) {
-            super(call);
-        }
-
-        void closeForShutdown() {
-            StatusRuntimeException stopping = GrpcErrorMapper.toStatus(AdmissionControl.stopping(), CallKind.READ);
-            close(stopping.getStatus(), Objects.requireNonNullElseGet(stopping.getTrailers(), Metadata::new));
-        }
-
-        @Override
-        public synchronized void sendHeaders(Metadata headers) {
-            if (!closed) {
-                super.sendHeaders(headers);
-            }
-        }
-
-        @Override
-        public synchronized void sendMessage(R message) {
-            if (!closed) {
-                super.sendMessage(message);
-            }
-        }
-
-        @Override
-        public synchronized void close(Status status, Metadata trailers) {
-            if (!closed) {
-                closed = true;
-                super.close(status, trailers);
-            }
-        }
+    private static void closeForShutdown(ClosableStream<?, ?> stream) {
+        StatusRuntimeException stopping = GrpcErrorMapper.toStatus(AdmissionControl.stopping(), CallKind.READ);
+        stream.close(stopping.getStatus(), Objects.requireNonNullElseGet(stopping.getTrailers(), Metadata::new));
     }
 }

@@ -2,12 +2,12 @@ package io.serviceregistry.node.protocol.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.net.limits.ResponseMemoryException;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
-import io.serviceregistry.proto.v1.ErrorReason;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -122,9 +122,9 @@ public final class UnaryResponder {
     }
 
     /** Returns the error reason for an exception, and logs the exception if it is unexpected. */
-    public static ErrorReason reason(Throwable thrown) {
-        ErrorReason reason = ApiErrors.describe(thrown).reason();
-        if (reason == ErrorReason.ERROR_REASON_INTERNAL) {
+    public static ErrorCode reason(Throwable thrown) {
+        ErrorCode reason = ApiErrors.describe(thrown).code();
+        if (reason == ErrorCode.INTERNAL) {
             LOG.error("Unexpected error in a gRPC call", ApiErrors.cause(thrown));
         }
         return reason;

@@ -1,18 +1,19 @@
 package io.serviceregistry.node.protocol.http;
 
+import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.RequestHeaders;
-import java.util.List;
 
 /** Tells the requests of browsers from those of other programs, by headers that a page's script can neither remove nor forge. */
 public final class BrowserRequests {
-    /** A page can suppress all but {@code Accept-Language}, and can give that any value. It can also change {@code User-Agent}. */
-    private static final List<String> HEADERS = List.of("origin", "referer", "sec-fetch-site", "accept-language");
-
     private BrowserRequests() {}
 
     /** Returns true for every request of a browser, and for those of the few programs that imitate one. */
     public static boolean mayBeFromBrowser(RequestHeaders headers) {
-        return HEADERS.stream().anyMatch(headers::contains);
+        // A page can suppress all but Accept-Language, and can give that any value. It can also change User-Agent.
+        return headers.contains(HttpHeaderNames.ORIGIN)
+                || headers.contains(HttpHeaderNames.REFERER)
+                || headers.contains(HttpHeaderNames.SEC_FETCH_SITE)
+                || headers.contains(HttpHeaderNames.ACCEPT_LANGUAGE);
     }
 
     /**

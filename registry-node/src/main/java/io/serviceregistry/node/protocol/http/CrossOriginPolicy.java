@@ -9,6 +9,7 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.section.WebUiConfig;
@@ -16,7 +17,6 @@ import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.config.value.TrustedProxies;
-import io.serviceregistry.node.protocol.common.ApiErrors;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -91,7 +91,8 @@ public record CrossOriginPolicy(ClusterTopology cluster, NodeTlsMode mode, WebUi
                 + " (expected: a page of this node at an IP address, localhost or"
                 + " the host name of a member). If this is the address of your load balancer, add it to "
                 + WebUiConfig.ORIGINS + " on every node";
-        Map<String, String> outcome = Map.of(ApiErrors.OUTCOME, ApiErrors.NOT_APPLIED);
+        Map<String, String> outcome =
+                Map.of(ErrorCode.Outcome.METADATA_KEY, ErrorCode.Outcome.NOT_APPLIED.metadataValue());
         return new ProblemDetails(HttpStatus.FORBIDDEN, "FOREIGN_ORIGIN", detail, outcome).toHttpResponse();
     }
 

@@ -25,6 +25,7 @@ public final class HttpCallerResolver {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final AttributeKey<InetAddress> ADDRESS = AttributeKey.valueOf(HttpCallerResolver.class, "ADDRESS");
+    private static final AttributeKey<ApiCaller> CALLER = AttributeKey.valueOf(HttpCallerResolver.class, "CALLER");
 
     /** Starts the {@code Accept} header of the web UI. Any other header would need a CORS preflight, which older nodes reject. */
     private static final String WEB_UI_MEDIA_TYPE = "application/vnd.registry.ui";
@@ -66,12 +67,20 @@ public final class HttpCallerResolver {
                 request, protocol, RequestCredentials.ofThirdParty(token, authorization(request), session(request)));
     }
 
+    /** Returns the caller that the request's route has determined, which may have read a token of its own protocol. */
+    static ApiCaller ofCompleted(ServiceRequestContext request) {
+        ApiCaller caller = request.attr(CALLER);
+        return caller == null ? of(request) : caller;
+    }
+
     private static ApiCaller caller(
             ServiceRequestContext request, ConsumerProtocol protocol, RequestCredentials credentials) {
         InetAddress address = Objects.requireNonNullElseGet(request.attr(ADDRESS), () -> clientOf(request));
-        return new ApiCaller(address.getHostAddress(), TIMEOUT, credentials, protocol)
+        ApiCaller caller = new ApiCaller(address.getHostAddress(), TIMEOUT, credentials, protocol)
                 .reporting(request.request().headers().get(ConsumerHeader.REPORTED_SERVICE_NAME))
-                .withReconnect(ReconnectDecorator.signalOf(request));
+                .withSignals(ReconnectDecorator.signalOf(request), request.log()::isComplete);
+        request.setAttr(CALLER, caller);
+        return caller;
     }
 
     private static InetAddress clientOf(ServiceRequestContext request) {

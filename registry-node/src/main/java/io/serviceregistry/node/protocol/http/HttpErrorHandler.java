@@ -28,6 +28,7 @@ final class HttpErrorHandler implements ServerErrorHandler {
 
     @Override
     public @Nullable HttpResponse onServiceException(ServiceRequestContext ctx, Throwable cause) {
+        DateHeader.set(ctx); // the response to an exception passes no decorator
         if (cause instanceof HttpStatusException
                 || cause instanceof RequestTimeoutException
                 || Exceptions.isStreamCancelling(cause)

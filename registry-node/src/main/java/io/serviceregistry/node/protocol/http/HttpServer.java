@@ -4,10 +4,10 @@ import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.netty.channel.ChannelPipeline;
 import io.serviceregistry.node.config.section.LimitsConfig;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
 import io.serviceregistry.node.net.http.AcceptorEventLoop;
 import io.serviceregistry.node.net.http.HttpTlsHandler;
 import io.serviceregistry.node.net.limits.PortLimits;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.net.listener.HandshakePacingHandler;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
@@ -64,6 +64,7 @@ public final class HttpServer implements ProtocolServer {
                 service -> new ReconnectDecorator(service, listener.quota().reconnects()));
         builder.decorator(ConnectionLimitDecorator::new);
         builder.decorator(service -> new RequestMetricsDecorator(service, observer));
+        builder.decorator(DateHeader::decorate);
         this.server = builder.build();
     }
 

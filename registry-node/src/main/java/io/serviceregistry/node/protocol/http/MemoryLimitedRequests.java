@@ -91,12 +91,15 @@ public record MemoryLimitedRequests(AdmissionControl admission, Executor thread)
         if (request.content().length() <= MAX_TINY_BYTES && !isGzip(request.content())) {
             return response;
         }
-        return response.whenComplete((done, failure) -> {
-            ParsedRequestPool.Reservation memory = ctx.attr(RESERVATION);
-            if (memory != null) {
-                memory.close();
-            }
-        });
+        return response.whenComplete((done, failure) -> release(ctx));
+    }
+
+    /** Releases the memory of a request early. The handler must not refer to its body afterwards. */
+    public static void release(ServiceRequestContext ctx) {
+        ParsedRequestPool.Reservation memory = ctx.attr(RESERVATION);
+        if (memory != null) {
+            memory.close();
+        }
     }
 
     private static <T> CompletableFuture<T> start(

@@ -2,7 +2,6 @@ package io.serviceregistry.node.protocol.http;
 
 import static io.serviceregistry.node.net.limits.ResponseMemoryPool.CHUNK_BYTES;
 
-import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
@@ -76,10 +75,6 @@ public record MemoryLimitedResponses(ResponseMemoryPool budget) implements HttpR
             charge(ctx, Math.min(body.length(), CHUNK_BYTES));
             return body.toResponse(headers);
         };
-        if (body.isCompressed()) {
-            // An additional header, because those of the origin policy replace any others of the same name.
-            ctx.addAdditionalResponseHeader(HttpHeaderNames.VARY, "Accept-Encoding");
-        }
         ctx.clearRequestTimeout();
         return body.length() <= CHUNK_BYTES
                 ? reservation(ctx).build(body.length(), response)

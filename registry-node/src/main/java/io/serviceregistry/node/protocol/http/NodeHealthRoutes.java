@@ -6,7 +6,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.ServerBuilder;
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.cluster.NodeHealth;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -17,8 +17,7 @@ import java.util.function.Supplier;
  * <p>{@code /livez} returns 200 unless {@code failure} has a reason for a restart, so a node that is only waiting for its peers is not
  * restarted. {@code /readyz} returns 200 if the node has recently completed a read barrier, and otherwise 503 with the reason.
  */
-public record NodeHealthRoutes(Supplier<NodeStatusReport> status, Supplier<Optional<String>> failure)
-        implements HttpRoutes {
+public record NodeHealthRoutes(Supplier<NodeHealth> health, Supplier<Optional<String>> failure) implements HttpRoutes {
     static final String READY_PATH = "/readyz";
 
     @Override
@@ -35,7 +34,7 @@ public record NodeHealthRoutes(Supplier<NodeStatusReport> status, Supplier<Optio
     }
 
     private HttpResponse ready() {
-        NodeStatusReport now = status.get();
+        NodeHealth now = health.get();
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("ready", now.acceptsTraffic());
         json.put("reason", now.acceptsTraffic() ? null : now.notReadyReason());

@@ -10,10 +10,10 @@ import java.util.regex.Pattern;
 /**
  * Escapes request paths so that a segment can be any registry name: any visible ASCII, including {@code ..} and {@code http://h/a/../b}.
  *
- * <p>Armeria rejects every path with a {@code ..} segment, percent-encoded or not, and treats an encoded slash as a separator in that
- * check. It also drops the text after a semicolon. Here a segment is always a name, never a traversal step. So before Armeria parses the
- * path, a marker is inserted between adjacent dots and each semicolon is encoded. The marker is a byte that is invalid in UTF-8; if a
- * client sends it, it becomes another invalid byte.
+ * <p>Armeria rejects every path with a {@code .} or {@code ..} segment, percent-encoded or not, and treats a backslash and an encoded slash
+ * as separators in that check. It also drops the text after a semicolon. Here a segment is always a name, never a traversal step. So before
+ * Armeria parses the path, a marker is inserted after the first dot of such a segment, and each semicolon is encoded. The marker is a byte
+ * that is invalid in UTF-8; if a client sends it, it becomes another invalid byte.
  *
  * <p>Browsers, curl and many proxies normalize {@code .} and {@code ..} segments away, browsers even {@code %2E%2E}. Names contain no
  * spaces, so spaces around a name are ignored, and {@code ..%20} works with every client.
@@ -24,7 +24,10 @@ public final class RawRequestPath {
     private static final String MARK = "%FF";
     private static final Pattern ENCODED_MARK = Pattern.compile("%[Ff][Ff]");
     private static final String OTHER_INVALID_BYTE = "%FE";
-    private static final Pattern DOT_BEFORE_DOT = Pattern.compile("(\\.|%2[Ee])(?=\\.|%2[Ee])");
+    private static final String DOT = "(?:\\.|%2[Ee])";
+    private static final String SEPARATOR = "(?:[/\\\\]|%2[Ff]|%5[Cc])";
+    private static final Pattern DOT_SEGMENT_START =
+            Pattern.compile(SEPARATOR + DOT + "(?=" + DOT + "?(?:" + SEPARATOR + "|;|%3[Bb]|$))");
     private static final Pattern NON_ASCII = Pattern.compile("[\\x80-\\xFF]");
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
     private static final Pattern KEEPS_SLASH = Pattern.compile("/ui/|(/+_node/+[^/]+)?/+v1/+kv/");
@@ -47,12 +50,12 @@ public final class RawRequestPath {
     }
 
     private static String markDots(String path) {
-        if (path.indexOf('%') < 0 && !path.contains("..")) {
+        if (path.indexOf('%') < 0 && path.indexOf('\\') < 0 && !path.contains("/.")) {
             return path;
         }
-        return DOT_BEFORE_DOT
+        return DOT_SEGMENT_START
                 .matcher(ENCODED_MARK.matcher(path).replaceAll(OTHER_INVALID_BYTE))
-                .replaceAll("$1" + MARK);
+                .replaceAll("$0" + MARK);
     }
 
     private static String stripTrailingSlash(String path) {

@@ -12,8 +12,9 @@ import com.linecorp.armeria.server.RoutePathType;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.SimpleDecoratingHttpService;
 import io.netty.util.AttributeKey;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder.OperationRecorder;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
+import io.serviceregistry.node.metrics.CallMetricsRecorder.OperationRecorder;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -65,10 +66,12 @@ public final class RequestMetricsDecorator extends SimpleDecoratingHttpService {
             name = names.computeIfAbsent(new RouteKey(ctx.config().route(), ctx.method()), RouteKey::name);
         }
         OperationRecorder operation = observer.operation(PROTOCOL, name);
+        ApiCaller caller = HttpCallerResolver.ofCompleted(ctx);
         if (ctx.attr(LONG_LIVED) == null) {
-            operation.onResponse(outcome(log), log.totalDurationNanos());
+            String traceparent = ctx.request().headers().get(CallMetricsRecorder.TRACEPARENT);
+            operation.onResponse(caller, outcome(log), log.totalDurationNanos(), traceparent);
         } else {
-            operation.onStreamClosed(outcome(log));
+            operation.onStreamClosed(caller, outcome(log));
         }
     }
 

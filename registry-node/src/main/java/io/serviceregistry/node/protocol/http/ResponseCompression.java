@@ -40,8 +40,12 @@ public record ResponseCompression(Executor thread) implements HttpRoutes {
         return headers.getAll(HttpHeaderNames.ACCEPT_ENCODING).stream().anyMatch(GZIP.asPredicate());
     }
 
-    /** Returns the compression of the server if the request accepts gzip. */
-    public static Optional<ResponseCompression> findFor(ServiceRequestContext ctx) {
+    /** Returns the compression of the server if the request accepts gzip. Declares in either case that the response depends on that. */
+    public static Optional<ResponseCompression> negotiate(ServiceRequestContext ctx) {
+        // An additional header, because those of the origin policy replace any others of the same name.
+        if (!ctx.additionalResponseHeaders().contains(HttpHeaderNames.VARY, "Accept-Encoding")) {
+            ctx.addAdditionalResponseHeader(HttpHeaderNames.VARY, "Accept-Encoding");
+        }
         return Optional.ofNullable(ctx.attr(ACCEPTED));
     }
 

@@ -91,7 +91,7 @@ public final class SharedResponseCache {
     /** Like {@link #get}, but compresses a large body if the request accepts that. The content must not contain secrets. */
     public CompletableFuture<Response> getCompressible(
             ServiceRequestContext ctx, Object key, long version, long estimatedBytes, Supplier<Content> content) {
-        ResponseCompression compression = ResponseCompression.findFor(ctx).orElse(null);
+        ResponseCompression compression = ResponseCompression.negotiate(ctx).orElse(null);
         return withdrawOnDisconnect(
                 ctx, get(MemoryLimitedResponses.reservation(ctx), key, version, estimatedBytes, content, compression));
     }

@@ -10,7 +10,7 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.operation.StatusOperations;
 import io.serviceregistry.node.metrics.MetricHistory;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
  * Serves the last hour of this node's metrics as JSON at {@code /v1/ui/metrics}, for the web UI. Not part of the public API. Requests are
  * authorized in the same way as for {@code /metrics}.
  */
-public record MetricHistoryRoutes(AdminOperations administration, MetricHistory history) implements HttpRoutes {
+public record MetricHistoryRoutes(StatusOperations statuses, MetricHistory history) implements HttpRoutes {
     private static final JsonFactory JSON = new JsonFactory();
 
     /** Approximate size of a full hour of points, in bytes. */
@@ -49,12 +49,12 @@ public record MetricHistoryRoutes(AdminOperations administration, MetricHistory 
         if (!ctx.queryParams().isEmpty()) {
             throw new FieldValidationException("query", ctx.queryParams().toQueryString(), "no parameters");
         }
-        return administration
-                .status(HttpCallerResolver.of(ctx))
+        return statuses.status(HttpCallerResolver.of(ctx))
                 .thenCompose(status -> MemoryLimitedResponses.build(
                         ctx,
                         RESPONSE_BYTES,
-                        () -> MemoryLimitedResponses.send(ctx, HEADERS, out -> write(status.nodeId(), out))));
+                        () -> MemoryLimitedResponses.send(
+                                ctx, HEADERS, out -> write(status.getHeader().getNodeId(), out))));
     }
 
     private void write(String nodeId, OutputStream out) throws IOException {

@@ -11,8 +11,10 @@ import io.serviceregistry.node.api.operation.DiscoveryOperations.InstancesResult
 import io.serviceregistry.node.api.operation.InstanceSelectionCriteria;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.consumer.ConsumerProtocol;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.core.view.NamespaceSelector;
 import io.serviceregistry.node.net.limits.ResponseMemoryException;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
@@ -25,11 +27,11 @@ import io.serviceregistry.node.protocol.http.ResponseBody;
 import io.serviceregistry.node.protocol.http.SharedResponseCache;
 import io.serviceregistry.node.protocol.http.StalenessHeader;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
 import java.util.zip.Deflater;
 
 /**
@@ -49,7 +51,7 @@ public final class ScrapeTargetRoutes implements HttpRoutes {
     /** Everything but the revision that a list depends on. {@code visible} has the patterns of the services that the caller may discover. */
     private record Key(
             String namespace,
-            Optional<ServiceKey> service,
+            Optional<String> service,
             InstanceSelectionCriteria criteria,
             Optional<String> endpoint,
             List<String> visible) {}
@@ -80,7 +82,11 @@ public final class ScrapeTargetRoutes implements HttpRoutes {
 
     private static long estimate(InstancesResult result) {
         CatalogView view = result.from().view();
-        return (long) INSTANCE_BYTES * result.service().map(view::sizeOf).orElseGet(view::size);
+        return (long) INSTANCE_BYTES
+                * result.service()
+                        .filter(name -> !NamespaceSelector.isAll(result.namespace()))
+                        .map(name -> view.sizeOf(new ServiceKey(result.namespace(), name)))
+                        .orElseGet(view::size);
     }
 
     private CompletableFuture<HttpResponse> page(
@@ -89,7 +95,9 @@ public final class ScrapeTargetRoutes implements HttpRoutes {
         List<String> visible = from.permissions().visiblePatterns(result.namespace());
         Key key = new Key(result.namespace(), result.service(), result.criteria(), endpoint, visible);
         long revision = from.state().revision();
-        ResponseBody.Writer targets = out -> TargetGroupWriter.write(result.instances(), endpoint, out);
+        Predicate<InstanceSpec> hasTarget = spec -> spec.endpoints().stream()
+                .anyMatch(each -> endpoint.isEmpty() || endpoint.get().equals(each.name()));
+        ResponseBody.Writer targets = out -> TargetGroupWriter.write(result.instances(hasTarget), endpoint, out);
         return lists.getCompressible(
                         ctx,
                         key,
@@ -106,10 +114,10 @@ public final class ScrapeTargetRoutes implements HttpRoutes {
     private static HttpResponse problem(Throwable failure) {
         Throwable cause = ApiErrors.cause(failure);
         if (cause instanceof ResponseMemoryException e && e.isTooLarge()) {
-            String detail =
-                    "the target list exceeds " + e.limit() + " bytes: filter it by service, selector or endpoint";
-            Map<String, String> limit = Map.of("limit", Long.toString(e.limit()));
-            return new ProblemDetails(HttpStatus.TOO_MANY_REQUESTS, "TOO_MANY_TARGETS", detail, limit).toHttpResponse();
+            String detail = "the target list exceeds " + e.metadata().get("limit")
+                    + " bytes: filter it by service, selector or endpoint";
+            return new ProblemDetails(HttpStatus.TOO_MANY_REQUESTS, "TOO_MANY_TARGETS", detail, e.metadata())
+                    .toHttpResponse();
         }
         return cause instanceof RejectedExecutionException
                 ? ScrapeExecutor.overloaded()

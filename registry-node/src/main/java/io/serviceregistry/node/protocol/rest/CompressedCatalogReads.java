@@ -28,9 +28,9 @@ record CompressedCatalogReads(SharedResponseCache shared, ResponseJsonPrinter pr
 
     /** Returns true if a response is to be compressed. Other services than discovery return tokens, sessions and the values of keys. */
     static boolean appliesTo(ServiceRequestContext ctx, RestBinding binding, Parts response) {
-        return response.encodedBytes() >= ResponseCompression.MIN_BYTES
-                && ResponseCompression.findFor(ctx).isPresent()
-                && binding.method().getService().getFullName().equals(DiscoveryServiceGrpc.SERVICE_NAME);
+        return binding.method().getService().getFullName().equals(DiscoveryServiceGrpc.SERVICE_NAME)
+                && ResponseCompression.negotiate(ctx).isPresent()
+                && response.encodedBytes() >= ResponseCompression.MIN_BYTES;
     }
 
     CompletableFuture<HttpResponse> send(

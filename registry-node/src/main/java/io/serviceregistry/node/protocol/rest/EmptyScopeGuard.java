@@ -9,6 +9,7 @@ import com.linecorp.armeria.common.QueryParams;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.proto.v1.DeleteKeyRequestOrBuilder;
 import io.serviceregistry.proto.v1.InstanceGroup;
+import io.serviceregistry.proto.v1.ResumeLocksRequestOrBuilder;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +33,22 @@ final class EmptyScopeGuard {
     static void check(MessageOrBuilder request, QueryParams query, JsonNode body) {
         Descriptor type = request.getDescriptorForType();
         switch (type.getName()) {
-            case "DrainRequest", "UndrainRequest" ->
-                checkScope("group.", InstanceGroup.getDescriptor(), GROUP_FIELDS, body.path("group"));
+            case "DrainRequest", "UndrainRequest" -> checkGroup(body.path("group"));
             case "ShiftTrafficRequest", "SetWeightOverrideRequest" -> checkScope("", type, WEIGHT_FIELDS, body);
             case "ClearWeightOverrideRequest" -> checkScope("", type, WEIGHT_FIELDS, toJson(query));
             case "DeleteKeyRequest" -> checkPrefix((DeleteKeyRequestOrBuilder) request, query);
+            case "ResumeLocksRequest" -> checkReclaim((ResumeLocksRequestOrBuilder) request, body);
             default -> {}
+        }
+    }
+
+    private static void checkGroup(JsonNode group) {
+        checkScope("group.", InstanceGroup.getDescriptor(), GROUP_FIELDS, group);
+        boolean generated = group.size() > GROUP_FIELDS.size();
+        boolean all = group.path("all_namespaces").asBoolean()
+                || group.path("allNamespaces").asBoolean();
+        if ("".equals(group.path("namespace").textValue()) && !generated && !all) {
+            throw FieldValidationException.describing("group.namespace", "empty", "a namespace, or no such field");
         }
     }
 
@@ -70,6 +81,13 @@ final class EmptyScopeGuard {
         if (request.getPrefix() && request.getKey().isEmpty() && query.contains("key")) {
             throw FieldValidationException.describing(
                     "key", "empty", "a prefix; to delete every key of the namespace, omit the parameter");
+        }
+    }
+
+    private static void checkReclaim(ResumeLocksRequestOrBuilder request, JsonNode body) {
+        boolean given = body.has("reclaim_namespace") || body.has("reclaimNamespace");
+        if (given && request.getReclaimNamespace().isEmpty() && !request.getSkipWait() && !request.getSkipRemotes()) {
+            throw FieldValidationException.describing("reclaim_namespace", "empty", "a namespace that is suspended");
         }
     }
 

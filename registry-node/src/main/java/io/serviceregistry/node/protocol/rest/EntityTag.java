@@ -123,6 +123,9 @@ final class EntityTag {
 
     /** Returns the ETags in a header, which may occur more than once. */
     static List<String> parseHeader(RequestHeaders headers, CharSequence name) {
+        if (!headers.contains(name)) {
+            return List.of();
+        }
         return headers.getAll(name).stream()
                 .flatMap(value -> Stream.of(value.split(",", -1)))
                 .map(String::strip)

@@ -24,6 +24,9 @@ import java.util.Set;
  * so that clients need not handle their absence. Thread-safe.
  */
 final class ResponseJsonPrinter {
+    /** Enough to collect the printer's tiny writes. The default of 8,192 would be most of what a small response allocates. */
+    private static final int BUFFER_CHARS = 512;
+
     private final JsonFormat.Printer withoutLeaseState;
     private final JsonFormat.Printer full;
 
@@ -67,7 +70,7 @@ final class ResponseJsonPrinter {
     /** Returns a writer that prints the JSON directly into the response body, which avoids copying a large response. */
     ResponseBody.Writer body(MessageOrBuilder message, boolean withLeaseState) {
         return out -> {
-            try (Writer text = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8))) {
+            try (Writer text = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8), BUFFER_CHARS)) {
                 (withLeaseState ? full : withoutLeaseState).appendTo(message, text);
                 text.append('\n');
             }

@@ -102,12 +102,8 @@ public final class RestRoutes implements HttpRoutes {
     private HttpService service(RestBinding binding) {
         HttpService service = handler(binding);
         String name = binding.method().getName();
-        boolean mayWait = ApiMethodInvoker.mayWait(binding.method().getInputType());
         return (ctx, request) -> {
             RequestMetricsDecorator.setOperation(ctx, name);
-            if (mayWait) {
-                RequestMetricsDecorator.markLongLived(ctx);
-            }
             return service.serve(ctx, request);
         };
     }

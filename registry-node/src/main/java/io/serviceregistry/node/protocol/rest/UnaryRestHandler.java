@@ -21,6 +21,7 @@ import io.serviceregistry.node.protocol.http.MemoryLimitedRequests;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.protocol.http.ProblemDetails;
 import io.serviceregistry.node.protocol.http.ProblemMapper;
+import io.serviceregistry.node.protocol.http.RequestMetricsDecorator;
 import io.serviceregistry.node.protocol.http.ResponseBody;
 import io.serviceregistry.node.protocol.http.json.JsonRequestParser;
 import io.serviceregistry.proto.v1.DiscoverResponse;
@@ -76,25 +77,30 @@ record UnaryRestHandler(
         } catch (FieldValidationException e) {
             return CompletableFuture.completedFuture(problem(e, false));
         }
-        if (LeaseStateParameter.appliesTo(binding) && !withLeaseState) {
+        if (!withLeaseState) {
             LeaseStateParameter.exclude(message);
         }
+        boolean mayWait = ApiMethodInvoker.mayWait(message.getDescriptorForType());
         var reservation = MemoryLimitedResponses.reservation(ctx);
-        return calls.call(
-                        HttpCallerResolver.of(ctx, ConsumerProtocol.REST),
-                        reservation,
-                        binding.method(),
-                        message.build(),
-                        ctx.log().whenComplete())
-                .thenComposeAsync(
+        RequestHeaders headers = request.headers();
+        CompletableFuture<Supplier<Message>> call = calls.call(
+                HttpCallerResolver.of(ctx, ConsumerProtocol.REST),
+                reservation,
+                binding.method(),
+                message.build(),
+                ctx.log().whenComplete());
+        if (mayWait && !ApiMethodInvoker.declinesToWait(message)) {
+            RequestMetricsDecorator.markLongLived(ctx);
+        }
+        if (mayWait && request.content().length() > 0) {
+            MemoryLimitedRequests.release(ctx); // only a valid request waits, and its fields are small
+        }
+        return call.thenComposeAsync(
                         // Skips serialization if the client has disconnected or timed out, so that it does not delay
                         // other responses.
                         result -> ctx.log().isComplete()
                                 ? CompletableFuture.completedFuture(HttpResponse.of(HttpStatus.SERVICE_UNAVAILABLE))
-                                : response(
-                                        ctx,
-                                        request.headers(),
-                                        content(request.path(), result, message, withLeaseState)),
+                                : response(ctx, headers, content(headers.path(), result, message, withLeaseState)),
                         executor)
                 .exceptionally(failure -> problem(failure, conditional));
     }
@@ -133,13 +139,15 @@ record UnaryRestHandler(
             return CompletableFuture.completedFuture(MemoryLimitedResponses.send(ctx, headers.build(), content.body()));
         }
         headers.set(HttpHeaderNames.CACHE_CONTROL, "no-cache").set(HttpHeaderNames.ETAG, tag);
+        // Also for a 304, which must have the same Vary header.
+        CompressedCatalogReads.Parts parts = content.parts();
+        boolean compress = parts != null && CompressedCatalogReads.appliesTo(ctx, binding, parts);
         if (EntityTag.matches(EntityTag.parseHeader(request, HttpHeaderNames.IF_NONE_MATCH), tag)) {
             return CompletableFuture.completedFuture(HttpResponse.of(headers.status(HttpStatus.NOT_MODIFIED)
                     .removeAndThen(HttpHeaderNames.CONTENT_TYPE)
                     .build()));
         }
-        CompressedCatalogReads.Parts parts = content.parts();
-        return parts != null && CompressedCatalogReads.appliesTo(ctx, binding, parts)
+        return parts != null && compress
                 ? compressed.send(ctx, binding, tag, headers.build(), parts)
                 : CompletableFuture.completedFuture(MemoryLimitedResponses.send(ctx, headers.build(), content.body()));
     }

@@ -14,7 +14,7 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.cluster.NodeHealth;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
@@ -38,19 +38,19 @@ import java.util.random.RandomGenerator;
 public final class SimpleApiRoutes implements HttpRoutes {
     private final SimpleRegistrationHandler registrations;
     private final SimpleDiscoveryHandler discovery;
-    private final Supplier<NodeStatusReport> status;
+    private final Supplier<NodeHealth> health;
 
-    /** {@code status} must not block. {@code random} shuffles the instances in responses, and must be thread-safe. */
+    /** {@code health} must not block. {@code random} shuffles the instances in responses, and must be thread-safe. */
     public SimpleApiRoutes(
             RegistrationOperations registrations,
             DiscoveryOperations discovery,
-            Supplier<NodeStatusReport> status,
+            Supplier<NodeHealth> health,
             RandomGenerator random) {
         this.registrations =
                 new SimpleRegistrationHandler(registrations, new RenewByKeyOperation(discovery, registrations));
         this.discovery =
                 new SimpleDiscoveryHandler(discovery, new InstanceOrderer(random), new CallableInstanceCache());
-        this.status = status;
+        this.health = health;
     }
 
     @Override
@@ -95,7 +95,7 @@ public final class SimpleApiRoutes implements HttpRoutes {
     }
 
     private HttpResponse health() {
-        NodeStatusReport now = status.get();
+        NodeHealth now = health.get();
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("status", now.acceptsTraffic() ? "healthy" : "unhealthy");
         if (!now.acceptsTraffic()) {

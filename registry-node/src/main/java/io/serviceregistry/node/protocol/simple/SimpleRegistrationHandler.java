@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.operation.RenewByKeyOperation;
@@ -13,13 +12,11 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
-import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
 import io.serviceregistry.node.protocol.http.ProblemMapper;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
@@ -50,13 +47,7 @@ record SimpleRegistrationHandler(RegistrationOperations registrations, RenewByKe
                 body,
                 target -> registrations
                         .deregister(caller, null, target.key(), ANY_LEASE)
-                        .thenApply(position -> deregistered(target))
-                        .exceptionally(failure -> {
-                            if (target.format() == SimpleApiBodyFormat.NAME_ADDRESS && isNotFound(failure)) {
-                                return deregistered(target);
-                            }
-                            throw new CompletionException(ApiErrors.cause(failure));
-                        }));
+                        .thenApply(position -> deregistered(target)));
     }
 
     HttpResponse renewById(ServiceRequestContext ctx, String id) {
@@ -130,10 +121,5 @@ record SimpleRegistrationHandler(RegistrationOperations registrations, RenewByKe
 
     private static String service(SimpleApiInstanceRef target) {
         return target.key().service().service();
-    }
-
-    private static boolean isNotFound(Throwable failure) {
-        return ApiErrors.cause(failure) instanceof CommandRejectedException rejected
-                && rejected.reason() == RejectionReason.INSTANCE_NOT_FOUND;
     }
 }

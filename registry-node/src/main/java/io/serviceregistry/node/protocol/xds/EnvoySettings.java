@@ -35,10 +35,9 @@ record EnvoySettings(String options, boolean failover, Optional<EnvoyInstanceTls
         return service + options;
     }
 
-    /** Returns true if a wildcard's cluster may have this endpoint list. Nodes of earlier releases name it without the options. */
+    /** Returns true if a wildcard's cluster may have this endpoint list. */
     boolean isOfWildcard(XdsResourceName name) {
-        String service = name.service().service();
-        return name.text().equals(service) || name.text().equals(endpointsOf(service));
+        return name.text().equals(endpointsOf(name.service().service()));
     }
 
     /** Returns a text that differs for different settings, whatever a client has put into them. */

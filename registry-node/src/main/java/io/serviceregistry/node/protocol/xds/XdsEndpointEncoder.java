@@ -180,19 +180,10 @@ final class XdsEndpointEncoder {
     }
 
     private static long countInZone(String zone, List<XdsMember> members, boolean liveFirst) {
-        int live = 0;
-        int healthy = 0;
-        boolean liveElsewhere = false;
-        for (XdsMember member : members) {
-            boolean alive = !member.instance().preserved();
-            if (member.spec().zone().equals(zone)) {
-                healthy++;
-                live += alive ? 1 : 0;
-            } else {
-                liveElsewhere |= alive;
-            }
-        }
-        return liveFirst ? live : TrafficRule.countInZone(live, healthy, liveElsewhere);
+        return members.stream()
+                .filter(member -> member.spec().zone().equals(zone)
+                        && !(liveFirst && member.instance().preserved()))
+                .count();
     }
 
     /** Returns the name of each weight's class. If there are too many weights, the classes divide their range into equal ratios. */

@@ -1,16 +1,17 @@
 package io.serviceregistry.node.protocol.xds;
 
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.AuthorizedStream;
 import io.serviceregistry.node.api.operation.WatchOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.config.section.XdsConfig;
+import io.serviceregistry.node.error.ApiException;
 import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.protocol.common.BidiStreamMethod;
 import io.serviceregistry.node.time.Clock;
-import io.serviceregistry.node.watch.TooManyWatchesException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -144,7 +145,7 @@ public final class XdsServer implements BidiStreamMethod {
         calls.remove(call);
     }
 
-    /** Changes the heap that is counted for one stream's names, or throws {@link TooManyWatchesException} if it cannot grow. */
+    /** Changes the heap that is counted for one stream's names, or throws {@link ApiException} with {@code TOO_MANY_WATCHES} if it cannot grow. */
     void resizeSubscriptions(long fromBytes, long toBytes) {
         long growth = Math.max(0, toBytes - EXEMPT_BYTES) - Math.max(0, fromBytes - EXEMPT_BYTES);
         if (growth > 0 && subscriptionBytes + growth > maxSubscriptionBytes) {
@@ -157,7 +158,7 @@ public final class XdsServer implements BidiStreamMethod {
      * Counts the heap of a parsed request while it waits for admission or for the xDS thread. May be called from any thread.
      *
      * @return a task that releases the memory, and must run once
-     * @throws TooManyWatchesException if too many large requests are waiting
+     * @throws ApiException with {@code TOO_MANY_WATCHES} if too many large requests are waiting
      */
     Runnable reserveRequest(XdsRequest request) {
         long bytes = Math.max(0, XdsSubscription.estimatedBytes(request.names()) - EXEMPT_BYTES);
@@ -168,8 +169,9 @@ public final class XdsServer implements BidiStreamMethod {
         return () -> requestBytes.addAndGet(-bytes);
     }
 
-    private TooManyWatchesException memoryExhausted(String user) {
-        return new TooManyWatchesException(
+    private ApiException memoryExhausted(String user) {
+        return new ApiException(
+                ErrorCode.TOO_MANY_WATCHES,
                 "xDS " + user + " use their memory limit of " + maxSubscriptionBytes
                         + " bytes on this node: subscribe to fewer names, or give the node more heap",
                 maxSubscriptionBytes);

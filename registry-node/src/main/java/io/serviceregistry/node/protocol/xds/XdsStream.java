@@ -132,8 +132,9 @@ final class XdsStream {
         AuthorizedReadView from = access.read();
         checkStaleness(from);
         server.follower.checkLinks(from);
-        if (!from.permissions().equals(permissions)) {
-            permissions = from.permissions();
+        Permissions before = permissions;
+        permissions = from.permissions();
+        if (!permissions.allowsSameAs(before)) {
             recordWatches(from);
             invalidate();
         }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps {@code raft-meta.conf}, the only record of the membership once the log is purged, at the newest configuration.
  *
- * <p>In Ratis 3.3.0 two threads write that file through one temporary file, without a lock: the one that applies entries, and the one
- * that installs a snapshot. An older configuration can replace a newer one, the two can be mixed, and a failure is only logged. Ratis
+ * <p>In Ratis 3.3.1 two threads write that file through one temporary file, without a lock: the one that applies entries, and the one
+ * that installs a snapshot. An older configuration can replace a newer one, the two can be mixed, and one of the writes can fail. Ratis
  * also writes the file after it has installed the snapshot, so a crash in between leaves the new state with the old members.
  *
  * <p>Each of those writes is followed by {@link #afterWrite}, which repairs the file. A crash before the repair is covered by a second
@@ -61,6 +61,8 @@ public final class RaftConfigurationFile {
      * @throws DamagedLogException if the membership is lost
      */
     synchronized void recover(boolean isCopyOutdated, StorageRepairRecorder repairs) throws IOException {
+        // Ratis would restore the initial voters from this file, but only the node may decide to create a cluster.
+        Files.deleteIfExists(file.resolveSibling("raft-meta.bootstrap"));
         Optional<LogEntryProto> copied = isCopyOutdated ? Optional.empty() : readCopy();
         if (copied.isPresent() && !copied.equals(read(file))) {
             boolean isDamaged =

@@ -20,7 +20,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * each request's header, which Ratis and earlier releases ignore.
  */
 public final class RaftIdentityGuard extends RaftHeaderGuard {
-    private static final int FIELD_NUMBER = 2000; // Ratis 3.3.0 uses 1 to 15
+    private static final int FIELD_NUMBER = 2000; // Ratis 3.3.1 uses 1 to 15
 
     private final ByteString voterId;
     private final IdentityCheck identity;

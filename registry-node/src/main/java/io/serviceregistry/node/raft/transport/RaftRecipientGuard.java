@@ -6,7 +6,7 @@ import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Rejects Raft messages that are addressed to another member. Ratis 3.3.0 checks only the sender. If a stale or wrong address led to this
+ * Rejects Raft messages that are addressed to another member. Ratis 3.3.1 checks only the sender. If a stale or wrong address led to this
  * node, it would accept the entries, and its acknowledgement would count for the intended member. In a cluster of five, a leader and one
  * follower reached under two ids could then commit a write that is on only two disks.
  */

@@ -8,7 +8,7 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Corrects how Ratis 3.3.0 replaces a log appender that has thrown an exception ({@code LeaderStateImpl.restart}).
+ * Corrects how Ratis 3.3.1 replaces a log appender that has thrown an exception ({@code LeaderStateImpl.restart}).
  *
  * <p>Ratis treats a voter as a joining node for the rest of the term. The leader then ignores a higher term from that voter, stops
  * replicating to it when a later join fails, and never signals it to start voting if it has just joined.

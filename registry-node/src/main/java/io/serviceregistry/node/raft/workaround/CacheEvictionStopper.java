@@ -6,7 +6,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /**
  * Stops Ratis' log cache eviction thread, to avoid a deadlock when the log is closed.
  *
- * <p>Ratis 3.3.0 joins that thread while holding a lock that the thread may be about to acquire, so closing never finishes (RATIS-2719).
+ * <p>Ratis 3.3.1 joins that thread while holding a lock that the thread may be about to acquire, so closing never finishes (RATIS-2719).
  * The thread wakes up when a log segment is closed, which the first entry of a new leader causes.
  */
 public final class CacheEvictionStopper {

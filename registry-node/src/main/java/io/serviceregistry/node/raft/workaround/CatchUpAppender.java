@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A Ratis log appender that lets a follower catch up over a slow link, by snapshot or by log.
  *
- * <p>Snapshots go through a {@link SnapshotSender}. For the log, Ratis 3.3.0 sends batches of 4 MB and blocks while the stream is
+ * <p>Snapshots go through a {@link SnapshotSender}. For the log, Ratis 3.3.1 sends batches of 4 MB and blocks while the stream is
  * congested. It sends no heartbeats meanwhile, so the follower appears unresponsive and loses its connection. After the request timeout
  * Ratis also assumes that a batch has arrived, learns from a heartbeat that it has not, and sends it again. This appender sends small
  * batches, sends only heartbeats while the stream is congested, and treats a batch as pending while {@link AppendStreamTracker} does.

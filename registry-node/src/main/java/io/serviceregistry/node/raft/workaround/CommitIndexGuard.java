@@ -6,7 +6,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /**
  * Prevents a follower from committing an entry that the request has not matched against the leader's log.
  *
- * <p>If a request has no previous entry, Ratis 3.3.0 calculates as if the previous index were 0 instead of -1 ({@code
+ * <p>If a request has no previous entry, Ratis 3.3.1 calculates as if the previous index were 0 instead of -1 ({@code
  * ServerImplUtils.effectiveCommitIndex}). Such a heartbeat commits the follower's entry 0, and an append of the entries 0 to n commits
  * its entry n + 1, whichever leader wrote them. A node that led briefly in the first election then considers its own entry 0 committed,
  * and rejects the leader's forever.

@@ -17,7 +17,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 /**
  * Prevents an append that replaces conflicting entries from losing the membership changes that it contains.
  *
- * <p>Ratis 3.3.0 first adopts the configurations of a request ({@code ServerState.updateConfiguration}), and then truncates the log. For each
+ * <p>Ratis 3.3.1 first adopts the configurations of a request ({@code ServerState.updateConfiguration}), and then truncates the log. For each
  * truncated entry, it drops all configurations from that index on ({@code RaftServerImpl.notifyTruncatedLogEntry}), including the new ones.
  * The follower, typically a deposed leader, then counts majorities among former members. If it is elected, it also writes that membership
  * into its first entry.

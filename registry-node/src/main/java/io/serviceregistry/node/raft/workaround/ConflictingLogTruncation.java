@@ -8,7 +8,7 @@ import org.apache.ratis.util.IOUtils;
 /**
  * Makes Ratis discard a log that conflicts with a received snapshot.
  *
- * <p>Ratis 3.3.0 never compares the two, and keeps the log segment that extends beyond the snapshot. The uncommitted entries of a deposed
+ * <p>Ratis 3.3.1 never compares the two, and keeps the log segment that extends beyond the snapshot. The uncommitted entries of a deposed
  * leader then remain below the snapshot, where no append replaces them. A restart adopts their configurations, and as a leader the node
  * would send them to other members.
  */

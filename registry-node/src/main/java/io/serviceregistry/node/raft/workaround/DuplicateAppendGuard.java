@@ -18,7 +18,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 /**
  * Prevents a retransmitted append from reverting a membership change.
  *
- * <p>For every append, Ratis 3.3.0 drops all configurations from the index of the first entry on, and then adds those that the
+ * <p>For every append, Ratis 3.3.1 drops all configurations from the index of the first entry on, and then adds those that the
  * request contains ({@code ServerState.updateConfiguration}). If the follower already has the entries, the log is not truncated, so a
  * later configuration stays in the log but is no longer in effect. The follower then counts majorities among former members. If it is
  * elected, it also writes that membership into its first entry.

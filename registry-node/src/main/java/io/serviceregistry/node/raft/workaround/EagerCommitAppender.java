@@ -1,6 +1,7 @@
 package io.serviceregistry.node.raft.workaround;
 
 import io.serviceregistry.node.time.Clock;
+import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -9,9 +10,9 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log appender that sends a new commit index to its follower immediately, instead of with the next entry or heartbeat.
+ * A log appender that sends a new commit index to its follower promptly, instead of with the next heartbeat.
  *
- * <p>The appender of Ratis 3.3.0 wakes up for every new commit index, but without an entry to send it builds no message until the next
+ * <p>The appender of Ratis 3.3.1 wakes up for every new commit index, but without an entry to send it builds no message until the next
  * heartbeat is due ({@code LogAppenderBase.newAppendEntriesRequest}), half the minimum election timeout later. On an idle cluster, that
  * would delay the follower's apply of the last write, and every linearizable read on it.
  *
@@ -23,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  * once all are acknowledged. Ratis still sends a heartbeat for each new entry while its window is full; this class sends only those that
  * are due.
  *
- * <p>Confined to the appender's thread, except that any thread may call {@link #getWaitTimeMs}.
+ * <p>While a {@link CommitDelay} is active, only new entries wake the appender. If none come, it finds the new commit index at its next poll.
+ *
+ * <p>Confined to the appender's thread, except for {@link #getWaitTimeMs}, {@link #notifyLogAppender} and {@link #announce}.
  */
 final class EagerCommitAppender extends CatchUpAppender {
     /**
@@ -32,10 +35,35 @@ final class EagerCommitAppender extends CatchUpAppender {
      */
     private static final long POLL_MILLIS = 2;
 
-    private volatile long announced = -1;
+    private final CommitDelay delay;
 
     EagerCommitAppender(RaftServer.Division server, LeaderState leaderState, FollowerInfo follower, Clock clock) {
         super(server, leaderState, follower, clock);
+        this.delay = new CommitDelay(clock);
+    }
+
+    @Override
+    public void run() throws IOException {
+        transport().commits().add(this);
+        try {
+            super.run();
+        } finally {
+            transport().commits().remove(this);
+        }
+    }
+
+    @Override
+    public void notifyLogAppender() {
+        if (!delay.isActive() || hasAppendEntries()) {
+            super.notifyLogAppender();
+        }
+    }
+
+    /** Sends a commit index without delay, unless it has already been sent. */
+    void announce(long index) {
+        if (delay.want(index)) {
+            super.notifyLogAppender();
+        }
     }
 
     @Override
@@ -49,7 +77,11 @@ final class EagerCommitAppender extends CatchUpAppender {
             return null;
         }
         AppendEntriesRequestProto limited = CommitIndexGuard.limit(request);
-        announced = Math.max(announced, limited.getLeaderCommit());
+        delay.onCommitSent(limited.getLeaderCommit());
+        if (limited.getEntriesCount() > 0) {
+            delay.onEntriesSent(
+                    limited.getEntries(limited.getEntriesCount() - 1).getIndex());
+        }
         return limited.toBuilder()
                 .setServerRequest(transport().identify(limited.getServerRequest()))
                 .build();
@@ -58,7 +90,8 @@ final class EagerCommitAppender extends CatchUpAppender {
     @Override
     public long getWaitTimeMs() {
         long wait = super.getWaitTimeMs();
-        return isBehind() && !hasPendingDataRequests() && isResponsive() ? Math.min(wait, POLL_MILLIS) : wait;
+        boolean polls = delay.isActive() || (isBehind() && !hasPendingDataRequests() && isResponsive());
+        return polls ? Math.min(wait, POLL_MILLIS) : wait;
     }
 
     private boolean shouldAnnounceCommit() {
@@ -70,7 +103,7 @@ final class EagerCommitAppender extends CatchUpAppender {
 
     private boolean isBehind() {
         long committed = committed();
-        return committed > announced && committed > getFollower().getCommitIndex();
+        return committed > delay.announced() && committed > getFollower().getCommitIndex();
     }
 
     private long committed() {

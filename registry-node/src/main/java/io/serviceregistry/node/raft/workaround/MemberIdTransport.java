@@ -53,6 +53,7 @@ public final class MemberIdTransport implements GrpcServices {
     private final @Nullable SslContext tls;
     private final ReplicationProgress progress = new ReplicationProgress();
     private final UnresponsiveMemberMonitor silent;
+    private final CommitAnnouncer commits = new CommitAnnouncer();
     private final StalledFollowerMonitor stalls;
     private final PreVoteEnforcer rounds;
     private final BooleanSupplier isFenced;
@@ -88,6 +89,10 @@ public final class MemberIdTransport implements GrpcServices {
 
     public ReplicationProgress progress() {
         return progress;
+    }
+
+    public CommitAnnouncer commits() {
+        return commits;
     }
 
     public StalledFollowerMonitor stalls() {

@@ -8,7 +8,7 @@ import org.apache.ratis.server.leader.LogAppender;
 /**
  * Aborts the join of a node that has stopped responding.
  *
- * <p>Ratis 3.3.0 checks a join only when the node acknowledges entries, or when the leader has had no event for the maximum election
+ * <p>Ratis 3.3.1 checks a join only when the node acknowledges entries, or when the leader has had no event for the maximum election
  * timeout ({@code LeaderStateImpl.EventProcessor}). Our leader writes entries more often than that. The join would last for the whole term,
  * and block membership changes and leadership transfers. Thread-safe.
  */

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Passes a snapshot chunk to Ratis only if the previous chunk was accepted.
  *
- * <p>Ratis 3.3.0 rejects out-of-order chunks itself, but only after incrementing a count of outstanding operations that it then never
+ * <p>Ratis 3.3.1 rejects out-of-order chunks itself, but only after incrementing a count of outstanding operations that it then never
  * decrements ({@code SnapshotInstallationHandler.checkAndInstallSnapshot}, {@code FollowerState.outstandingOp}). While that count is not
  * zero, the follower never starts an election. Such chunks follow every failed chunk, because leaders pipeline them. Leftover chunks of an
  * earlier attempt can also arrive after a leader has restarted a transfer.

@@ -12,7 +12,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 /**
  * Ties the membership that arrives with a snapshot to the index of that snapshot.
  *
- * <p>Each chunk carries the leader's current configuration, whose index is beyond the snapshot after any later election. Ratis 3.3.0 stores
+ * <p>Each chunk carries the leader's current configuration, whose index is beyond the snapshot after any later election. Ratis 3.3.1 stores
  * it under that index, and drops it again with the next append ({@code ServerState.updateConfiguration}). The follower then falls back to
  * its membership from before the snapshot, and removed members can elect it. This guard therefore lowers the index to that of the snapshot.
  * Using a configuration early is safe: a majority of its voters has the change that led to it, and does not vote for a log that lacks it.

@@ -13,7 +13,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Prepares the log of a follower for a received snapshot. Ratis 3.3.0 assumes that the log writer is idle and that the log ends before the
+ * Prepares the log of a follower for a received snapshot. Ratis 3.3.1 assumes that the log writer is idle and that the log ends before the
  * snapshot ({@code SegmentedRaftLogWorker.syncWithSnapshot}). Neither need be true on a slow disk:
  *
  * <ul>

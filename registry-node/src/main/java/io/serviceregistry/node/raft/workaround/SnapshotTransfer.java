@@ -23,7 +23,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
  * Sends the chunks of one snapshot to a follower, on a connection of its own. The transfer has no deadline: it continues as long as the
  * follower acknowledges chunks, and resumes on a new connection if one fails after making progress.
  *
- * <p>It replaces the transfer of Ratis 3.3.0, which gives each chunk a fixed time from when it is queued, keeps the chunk in the heap for
+ * <p>It replaces the transfer of Ratis 3.3.1, which gives each chunk a fixed time from when it is queued, keeps the chunk in the heap for
  * all of that time, and starts from the beginning after any failure. Used once, by one thread, which it blocks.
  */
 public final class SnapshotTransfer {

@@ -10,7 +10,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 /**
  * Prevents a delayed snapshot chunk from reverting a membership change.
  *
- * <p>Each chunk carries the leader's configuration at the time of sending. Ratis 3.3.0 adopts and stores that configuration regardless of
+ * <p>Each chunk carries the leader's configuration at the time of sending. Ratis 3.3.1 adopts and stores that configuration regardless of
  * the chunk's outcome, even if it has rejected the sender ({@code SnapshotInstallationHandler.installSnapshotImpl}). The node would then
  * count majorities among former members, and could become a second leader.
  *

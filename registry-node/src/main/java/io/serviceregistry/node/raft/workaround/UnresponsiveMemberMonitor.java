@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Closes the connections to unresponsive members, so that the next message reconnects.
  *
- * <p>Ratis 3.3.0 keeps a connection for as long as TCP does: its channels have neither keepalive nor a handshake timeout, and neither is
+ * <p>Ratis 3.3.1 keeps a connection for as long as TCP does: its channels have neither keepalive nor a handshake timeout, and neither is
  * configurable. A connection that the kernel accepted for a suspended process, or whose packets were dropped for a while, can stay dead for
  * minutes after the member is back, and delays elections and replication.
  *

@@ -20,7 +20,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 /**
  * Prevents a follower from acknowledging entries that it has not yet fsynced.
  *
- * <p>Ratis 3.3.0 waits for the disk only for entries that are new to its log ({@code SegmentedRaftLog.appendImpl}), and acknowledges
+ * <p>Ratis 3.3.1 waits for the disk only for entries that are new to its log ({@code SegmentedRaftLog.appendImpl}), and acknowledges
  * retransmitted entries immediately. On one stream, that reply queues behind the first. After a broken connection, however, the leader
  * retransmits on a new stream, and would count a majority with the write on only one disk. Ratis also treats an entry that replaces another
  * as fsynced once it is written, if more entries are queued behind it, because a truncation does not reset

@@ -1,5 +1,5 @@
 /**
- * Workarounds for defects of Ratis 3.3.0 in log replication, snapshot transfer and connection handling.
+ * Workarounds for defects of Ratis 3.3.1 in log replication, snapshot transfer and connection handling.
  * docs/internals/ratis.md lists each defect with its test.
  */
 @NullMarked

@@ -1,10 +1,8 @@
 package io.serviceregistry.node.replica.source;
 
-import io.serviceregistry.node.api.cluster.ReplicaReport;
 import io.serviceregistry.node.api.cluster.ReplicaSetStatus;
 import io.serviceregistry.node.config.cluster.ReplicasConfig;
 import io.serviceregistry.node.config.value.HostPort;
-import io.serviceregistry.node.mapper.ReplicaStatusMapper;
 import io.serviceregistry.node.replication.suspension.Suspension;
 import io.serviceregistry.node.replication.suspension.SuspensionEvidence;
 import io.serviceregistry.node.replication.suspension.SuspensionPolicy;
@@ -147,7 +145,7 @@ public final class ReplicaDirectory {
         status = new ReplicaSetStatus(
                 replicas.values().stream()
                         .map(this::describe)
-                        .sorted(Comparator.comparing(ReplicaReport::nodeId))
+                        .sorted(Comparator.comparing(ReplicaStatus::getNodeId))
                         .toList(),
                 minReady);
         addresses = replicas.values().stream()
@@ -177,16 +175,19 @@ public final class ReplicaDirectory {
         }
     }
 
-    private ReplicaReport describe(Known replica) {
+    private ReplicaStatus describe(Known replica) {
         if (!isSilent(replica)) {
-            return ReplicaStatusMapper.fromSchema(replica.status());
+            return replica.status().toBuilder()
+                    .setReady(replica.status().getNotReadyReason().isEmpty())
+                    .build();
         }
         long seconds = TimeUnit.NANOSECONDS.toSeconds(clock.monotonicNanos() - replica.atNanos());
-        return ReplicaStatusMapper.fromSchema(replica.status().toBuilder()
+        return replica.status().toBuilder()
+                .setReady(false)
                 .setNotReadyReason("no report for " + seconds + " s")
                 .clearSourceId()
                 .clearAgeMillis()
-                .build());
+                .build();
     }
 
     private boolean isSilent(Known replica) {

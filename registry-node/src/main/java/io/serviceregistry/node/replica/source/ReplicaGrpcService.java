@@ -3,15 +3,12 @@ package io.serviceregistry.node.replica.source;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.config.cluster.ReplicaId;
 import io.serviceregistry.node.config.cluster.ReplicasConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.consumer.ConsumerRange;
-import io.serviceregistry.node.mapper.ProtoEnumMapper;
 import io.serviceregistry.node.peer.PeerConsumerMapper;
 import io.serviceregistry.node.peer.PeerResponses;
-import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.proto.peer.v1.FollowRequest;
 import io.serviceregistry.proto.peer.v1.FollowResponse;
 import io.serviceregistry.proto.peer.v1.LocalConsumersResponse;
@@ -22,11 +19,10 @@ import io.serviceregistry.proto.peer.v1.ReplicaReportResponse;
 import io.serviceregistry.proto.peer.v1.ReplicaServiceGrpc;
 import io.serviceregistry.proto.peer.v1.SubmitConsumersRequest;
 import io.serviceregistry.proto.peer.v1.SubmitConsumersResponse;
-import io.serviceregistry.proto.v1.NodeRole;
 import io.serviceregistry.proto.v1.ReplicaStatus;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -39,13 +35,11 @@ public final class ReplicaGrpcService extends ReplicaServiceGrpc.ReplicaServiceI
     private static final int MAX_CONCURRENT_IMAGES = 2;
 
     private static final Duration RELAY_TIMEOUT = Duration.ofSeconds(2);
-    private static final Map<ConsensusView.Role, NodeRole> ROLES =
-            ProtoEnumMapper.toSchema(ConsensusView.Role.class, NodeRole.class, "NODE_ROLE_");
 
     private final FeedSource source;
     private final ReplicaDirectory directory;
     private final ReplicaConsumerQueries consumers;
-    private final Supplier<NodeStatusReport> ownStatus;
+    private final Supplier<StatusResponse> ownStatus;
     private final Executor feeds;
     private final Semaphore images = new Semaphore(MAX_CONCURRENT_IMAGES);
 
@@ -54,7 +48,7 @@ public final class ReplicaGrpcService extends ReplicaServiceGrpc.ReplicaServiceI
             FeedSource source,
             ReplicaDirectory directory,
             ReplicaConsumerQueries consumers,
-            Supplier<NodeStatusReport> ownStatus,
+            Supplier<StatusResponse> ownStatus,
             Executor feeds) {
         this.source = source;
         this.directory = directory;
@@ -65,20 +59,21 @@ public final class ReplicaGrpcService extends ReplicaServiceGrpc.ReplicaServiceI
 
     @Override
     public void report(ReplicaReportRequest request, StreamObserver<ReplicaReportResponse> observer) {
-        NodeStatusReport own = ownStatus.get();
+        StatusResponse own = ownStatus.get();
         ReplicaReportResponse.Builder response = ReplicaReportResponse.newBuilder()
                 .setClusterId(source.cluster().id())
                 .setBootstrapHash(source.bootstrapHash())
-                .setReady(own.ready())
-                .setRole(ProtoEnumMapper.of(ROLES, own.role()))
-                .setTerm(own.term())
-                .setHasLeader(!own.leaderId().isEmpty())
-                .setLogIndex(own.state().logIndex());
+                .setReady(own.getReady())
+                .setRole(own.getHeader().getRole())
+                .setTerm(own.getTerm())
+                .setHasLeader(!own.getHeader().getLeaderId().isEmpty())
+                .setLogIndex(own.getHeader().getLogIndex());
         if (request.hasStatus() && isOwnReplica(request.getOrigin())) {
             ReplicaStatus status = request.getStatus().toBuilder()
                     .setNodeId(request.getOrigin().getNodeId())
                     .setLagEntries(Math.max(
-                            0, own.state().logIndex() - request.getStatus().getLogIndex()))
+                            0,
+                            own.getHeader().getLogIndex() - request.getStatus().getLogIndex()))
                     .build();
             if (!directory.onReport(status, addresses(request))) {
                 rejectAsTooMany(observer);

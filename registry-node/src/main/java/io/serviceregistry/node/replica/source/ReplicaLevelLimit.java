@@ -1,9 +1,9 @@
 package io.serviceregistry.node.replica.source;
 
 import io.serviceregistry.internal.ReplicaFeatureLevels;
-import io.serviceregistry.node.api.cluster.ReplicaReport;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.proto.v1.ReplicaStatus;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,19 +42,19 @@ public final class ReplicaLevelLimit {
                         .mapToInt(ReplicaLevelLimit::levelOf)
                         .min()
                         .orElse(Integer.MAX_VALUE)
-                : ReplicaFeatureLevels.OLDEST;
+                : current;
     }
 
     /** Describes a running replica that lacks the level. A silent one does not count, so that an operator need not wait for it. */
     public Optional<String> findObstacle(int level) {
         return directory.status().reports().stream()
-                .filter(replica -> levelOf(replica) < level && directory.isReporting(replica.nodeId()))
-                .map(replica -> replica.nodeId() + " supports only feature level " + levelOf(replica)
+                .filter(replica -> levelOf(replica) < level && directory.isReporting(replica.getNodeId()))
+                .map(replica -> replica.getNodeId() + " supports only feature level " + levelOf(replica)
                         + " (upgrade or stop it first)")
                 .findFirst();
     }
 
-    private static int levelOf(ReplicaReport replica) {
-        return ReplicaFeatureLevels.of(replica.version()).orElse(Integer.MAX_VALUE);
+    private static int levelOf(ReplicaStatus replica) {
+        return ReplicaFeatureLevels.of(replica.getVersion()).orElse(Integer.MAX_VALUE);
     }
 }

@@ -1,11 +1,12 @@
 package io.serviceregistry.node.replica.source;
 
 import io.serviceregistry.node.api.cluster.PeerStatusSource;
-import io.serviceregistry.node.api.cluster.ReplicaSetStatus;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.proto.v1.ReplicaStatus;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,8 +54,9 @@ public final class ReplicaReachabilityMonitor {
         for (String voter : consensus.committedVoters().orElse(Collections.emptySortedSet())) {
             if (!voter.equals(consensus.nodeId())) {
                 var unused = peers.statusOf(voter, TIMEOUT).thenAccept(status -> {
-                    if (status.ready()
-                            && reporting(status.replicas()) > reporting(directory.status())
+                    if (status.getReady()
+                            && reporting(status.getReplicasList())
+                                    > reporting(directory.status().reports())
                             && tryStartTransfer()) {
                         LOG.warn("The replicas cannot reach this leader: transferring leadership to {}", voter);
                         transfer.accept(voter);
@@ -74,9 +76,7 @@ public final class ReplicaReachabilityMonitor {
     }
 
     /** A replica has no age if it is silent, or has never caught up. */
-    private static long reporting(ReplicaSetStatus replicas) {
-        return replicas.reports().stream()
-                .filter(replica -> replica.ageMillis().isPresent())
-                .count();
+    private static long reporting(List<ReplicaStatus> replicas) {
+        return replicas.stream().filter(ReplicaStatus::hasAgeMillis).count();
     }
 }

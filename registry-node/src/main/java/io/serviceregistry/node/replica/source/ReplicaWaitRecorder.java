@@ -2,7 +2,6 @@ package io.serviceregistry.node.replica.source;
 
 import io.serviceregistry.node.core.cluster.SetReplicaWait;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.write.LeaderTask;
 import io.serviceregistry.node.time.Clock;
@@ -44,8 +43,7 @@ public final class ReplicaWaitRecorder implements LeaderTask {
     @Override
     public List<Command> dueCommands(CatalogView view, long timeMillis) {
         long nowNanos = clock.monotonicNanos();
-        if (view.image().featureLevel() < FeatureLevel.REMEMBERED_REPLICAS
-                || nowNanos - proposedAtNanos < RETRY_NANOS) {
+        if (nowNanos - proposedAtNanos < RETRY_NANOS) {
             return List.of();
         }
         long remainingMillis = (directory.remainingWait().toMillis() + STEP_MILLIS - 1) / STEP_MILLIS * STEP_MILLIS;

@@ -70,7 +70,11 @@ public final class ReadIndexHandler {
         if (committed.isEmpty()) {
             return CompletableFuture.completedFuture(new ReadIndexResult.UseLogBarrier());
         }
-        ReadIndexResult result = new ReadIndexResult.Index(consensus.commitIndex());
+        long index = consensus.commitIndex();
+        if (!callerId.equals(consensus.nodeId())) {
+            consensus.announceCommit(index);
+        }
+        ReadIndexResult result = new ReadIndexResult.Index(index);
         SortedSet<String> voters = committed.get();
         List<String> first = preferred;
         List<String> others = new ArrayList<>(voters.size());

@@ -51,6 +51,11 @@ public interface LeaderTask {
         return false;
     }
 
+    /** Returns true while client writes and all other tasks must wait for a command of this task. The same limit on the delay applies. */
+    default boolean runsAlone(CatalogView view) {
+        return false;
+    }
+
     /** Called when this node loses leadership, so that the task can discard its per-term state. */
     default void endTerm() {}
 }

@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * <p>It never fails with {@link NotProposedException} once any attempt may have reached the log.
  */
 final class PendingWrite {
-    /** With the default retry delay, these retries span at least 100 ms. */
-    private static final int MAX_RATE_LIMIT_RETRIES = 5;
-
     private final WritePriority priority;
     private final LoggedCommand command;
     private final int bytes;
@@ -34,7 +31,6 @@ final class PendingWrite {
     private boolean inFlight;
     private boolean mayBeInLog;
     private boolean failed;
-    private int rateLimitRetries;
 
     /**
      * @param forwarded true if another node forwarded the command and is responsible for retries
@@ -152,18 +148,6 @@ final class PendingWrite {
             return !done.isDone();
         }
         fail(reason);
-        return false;
-    }
-
-    /** Records that the leader's rate limit rejected an attempt. Returns true if this node should retry the write. */
-    boolean onRateLimited() {
-        synchronized (this) {
-            inFlight = false;
-            if (!forwarded && rateLimitRetries++ < MAX_RATE_LIMIT_RETRIES) {
-                return !done.isDone();
-            }
-        }
-        fail(Reason.KEY_WRITE_RATE_LIMIT);
         return false;
     }
 

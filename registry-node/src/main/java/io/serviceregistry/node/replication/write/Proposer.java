@@ -5,7 +5,6 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -136,20 +135,20 @@ final class Proposer {
         }
         List<LoggedCommand> commands = termStartCommands(image, nowNanos);
         int own = commands.size();
-        List<PendingWrite> writes = delaysWrites(view)
+        LeaderTask alone = findTaskThatRunsAlone(view);
+        List<PendingWrite> writes = alone != null || delaysWrites(view)
                 ? List.of()
                 : queues.take(
                         config.maxEntryCommands(),
                         config.maxEntryBytes(),
                         cost -> cost.isHeavy() ? allowsHeavy : hasRoomInFlight(cost));
         writes.forEach(write -> commands.add(write.command()));
-        addTaskCommands(view, timeMillis, nowNanos, task -> true, commands);
+        addTaskCommands(view, timeMillis, nowNanos, task -> alone == null || task.equals(alone), commands);
         if (commands.isEmpty() && nowNanos - proposedAtNanos < timeEntryNanos(image)) {
             return hasMore();
         }
         proposedAtNanos = nowNanos;
-        boolean dated = !commands.isEmpty() && image.featureLevel() >= FeatureLevel.ACCESS_CONTROL;
-        propose(new LogEntry(now, timeMillis, commands, dated ? wallMillis.getAsLong() : 0), writes, own);
+        propose(new LogEntry(now, timeMillis, commands, commands.isEmpty() ? 0 : wallMillis.getAsLong()), writes, own);
         return true;
     }
 
@@ -176,6 +175,15 @@ final class Proposer {
     /** Limits the work that a renewal waits for: without this, each of the entries in flight could hold a full batch of such commands. */
     private boolean hasRoomInFlight(WriteCost cost) {
         return cost.kind() != WriteCost.Kind.VARIABLE || variableRows.get() < WriteQueues.MAX_BATCH_ROWS;
+    }
+
+    private @Nullable LeaderTask findTaskThatRunsAlone(CatalogView view) {
+        for (LeaderTask task : tasks) {
+            if (task.runsAlone(view)) {
+                return task;
+            }
+        }
+        return null;
     }
 
     private boolean delaysWrites(CatalogView view) {

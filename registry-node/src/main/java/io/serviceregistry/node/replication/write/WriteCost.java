@@ -18,7 +18,9 @@ import io.serviceregistry.node.core.kv.KeyOperation;
 import io.serviceregistry.node.core.kv.KeyTransaction;
 import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lock.CloseSession;
+import io.serviceregistry.node.core.lock.ReleaseLock;
 import io.serviceregistry.node.core.lock.state.LockDomain;
+import io.serviceregistry.node.core.state.DeleteNamespace;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.WritePriority;
@@ -84,9 +86,13 @@ record WriteCost(Kind kind, long rows) {
             return ofService(release.service(), state);
         }
         if (command instanceof CloseSession close) {
-            return variable(state.keys().countKeysOf(close.sessionId())
-                    + Math.min(
-                            LockDomain.MAX_PER_SESSION, state.locks().claims().size()));
+            return ofSession(close.sessionId(), state);
+        }
+        if (command instanceof ReleaseLock release && state.keys().countKeysOf(release.sessionId()) > 0) {
+            return ofSession(release.sessionId(), state); // a release by another client ends the session
+        }
+        if (command instanceof DeleteNamespace) {
+            return variable(MAX_LIGHT_ROWS + 1); // it also searches the tables that are not sorted by namespace
         }
         if (command instanceof SetRemote) {
             return variable(state.overrides().size()
@@ -96,13 +102,13 @@ record WriteCost(Kind kind, long rows) {
         return FIXED;
     }
 
-    boolean isHeavy() {
-        return rows > MAX_LIGHT_ROWS;
+    private static WriteCost ofSession(long sessionId, StateImage state) {
+        return variable(state.keys().countKeysOf(sessionId)
+                + Math.min(LockDomain.MAX_PER_SESSION, state.locks().claims().size()));
     }
 
-    /** Returns a cost for the same command that exempts it from the pauses between heavy commands. */
-    WriteCost asLight() {
-        return new WriteCost(kind == Kind.HEAVY ? Kind.VARIABLE : kind, Math.min(rows, MAX_LIGHT_ROWS));
+    boolean isHeavy() {
+        return rows > MAX_LIGHT_ROWS;
     }
 
     private static WriteCost ofKeys(KeyTransaction transaction, int bytes, KeyValueImage keys) {

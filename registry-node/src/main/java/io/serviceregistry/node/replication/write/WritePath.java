@@ -2,7 +2,6 @@ package io.serviceregistry.node.replication.write;
 
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.DeadlineTracker;
@@ -40,9 +39,6 @@ public final class WritePath implements CommandSubmitter {
 
     /** Polling interval of an idle follower. Only a safety net, because writes and leader changes wake the thread. */
     private static final long FOLLOWER_SLEEP_NANOS = Duration.ofSeconds(1).toNanos();
-
-    /** Maximum wait for a limit if the forwarding node may run an older version, which sends its renewals in the same call. */
-    private static final Duration MAX_THROTTLED_DURING_UPGRADE = Duration.ofMillis(100);
 
     /** Longer than a usual election, so that a renewal waits for the new leader. */
     private static final Duration LEADER_CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -182,10 +178,8 @@ public final class WritePath implements CommandSubmitter {
             WritePriority priority, LoggedCommand command, Duration timeout, boolean forwarded) {
         long deadlineNanos = clock.monotonicNanos() + timeout.toNanos();
         int bytes = replicator.sizeOf(command);
-        WriteCost estimate =
+        WriteCost cost =
                 WriteCost.of(priority, command.command(), bytes, views.current().image());
-        // A pause would also delay the renewals that an older node has forwarded in the same call.
-        WriteCost cost = forwarded && isUpgrading() ? estimate.asLight() : estimate;
         PendingWrite write =
                 new PendingWrite(priority, command, bytes, cost, forwarded, deadlineNanos, loops.current());
         if (stopping && !forwarded) {
@@ -200,7 +194,7 @@ public final class WritePath implements CommandSubmitter {
                 failWithoutLeader(write);
             }
             if (priority == WritePriority.KEY_VALUE || cost.isHeavy()) {
-                deadlines.add(write.done(), maxThrottled(timeout, forwarded), () -> queues.shedIfThrottled(write));
+                deadlines.add(write.done(), maxThrottled(timeout), () -> queues.shedIfThrottled(write));
             }
         }
         return write.done();
@@ -218,13 +212,8 @@ public final class WritePath implements CommandSubmitter {
     }
 
     /** Returns how long a write may wait for a limit. The rest of its timeout is left for the commit, so that its outcome is known. */
-    private Duration maxThrottled(Duration timeout, boolean forwarded) {
-        Duration limit = forwarded && isUpgrading() ? MAX_THROTTLED_DURING_UPGRADE : WriteQueues.MAX_THROTTLED;
-        return Duration.ofNanos(Math.min(limit.toNanos(), timeout.toNanos() / 4 * 3));
-    }
-
-    private boolean isUpgrading() {
-        return views.current().featureLevel() < FeatureLevel.SEPARATE_FORWARDING;
+    private static Duration maxThrottled(Duration timeout) {
+        return Duration.ofNanos(Math.min(WriteQueues.MAX_THROTTLED.toNanos(), timeout.toNanos() / 4 * 3));
     }
 
     private Reason timeoutReason() {
@@ -234,7 +223,7 @@ public final class WritePath implements CommandSubmitter {
     private void onFailure(PendingWrite write, @Nullable Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         boolean again = cause instanceof NotProposedException notProposed
-                ? onNotProposed(write, notProposed.reason())
+                ? write.onNotProposed(notProposed.reason())
                 : write.onIndeterminate();
         if (again) {
             var unused = timer.schedule(
@@ -246,13 +235,6 @@ public final class WritePath implements CommandSubmitter {
                     config.retryDelay().toNanos(),
                     TimeUnit.NANOSECONDS);
         }
-    }
-
-    /** During an upgrade, the leader rejects a key write instead of delaying it, so this node retries it. */
-    private boolean onNotProposed(PendingWrite write, Reason reason) {
-        return reason == Reason.KEY_WRITE_RATE_LIMIT && isUpgrading()
-                ? write.onRateLimited()
-                : write.onNotProposed(reason);
     }
 
     private static ForwardedOutcome outcome(@Nullable CommandResult result, @Nullable Throwable failure) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -27,6 +28,11 @@ final class WriteQueues {
 
     /** The estimated work at which a queue adds no more writes to a batch. */
     static final int MAX_BATCH_ROWS = 4_096;
+
+    /** The average number of writes per round from which callers are so many that waiting for more of them costs less than another round. */
+    private static final int BUSY_ROUND_WRITES = 8;
+
+    private static final Duration LINGER = Duration.ofMillis(1);
 
     private static final Comparator<BoundedQueue> DRAIN_ORDER =
             Comparator.comparing((BoundedQueue queue) -> queue.priority).thenComparingLong(queue -> queue.lastTurn);
@@ -58,6 +64,9 @@ final class WriteQueues {
     private int waiting;
 
     private long turns;
+
+    /** A moving average of the number of writes per round. Confined to the draining thread. */
+    private double averageWrites;
 
     WriteQueues(WriteQueueLimits limits, LongSupplier nanos) {
         this.limits = limits;
@@ -95,6 +104,14 @@ final class WriteQueues {
      * @param allowed selects the writes that may be taken now
      */
     List<PendingWrite> take(int maxCommands, long maxBytes, Predicate<WriteCost> allowed) {
+        List<PendingWrite> taken = remove(maxCommands, maxBytes, allowed);
+        if (!taken.isEmpty()) {
+            averageWrites += (taken.size() - averageWrites) / 4;
+        }
+        return taken;
+    }
+
+    private List<PendingWrite> remove(int maxCommands, long maxBytes, Predicate<WriteCost> allowed) {
         List<PendingWrite> taken = new ArrayList<>();
         long bytes = 0;
         boolean hasHeavy = false;
@@ -168,11 +185,17 @@ final class WriteQueues {
         }
     }
 
-    /** Blocks until a write is offered, {@link #signal} is called, or the timeout elapses. */
+    /** Blocks until a write is offered, {@link #signal} is called, or the timeout elapses. After a signal, also waits for {@link #linger}. */
     void awaitSignal(long timeoutNanos) throws InterruptedException {
         if (work.tryAcquire(timeoutNanos, TimeUnit.NANOSECONDS)) {
+            LockSupport.parkNanos(linger().toNanos());
             work.drainPermits();
         }
+    }
+
+    /** Returns how long the next round waits for further writes. Callers that were answered together return one after another. */
+    Duration linger() {
+        return averageWrites >= BUSY_ROUND_WRITES ? LINGER : Duration.ZERO;
     }
 
     private boolean hasRoom(BoundedQueue queued, PendingWrite write) {

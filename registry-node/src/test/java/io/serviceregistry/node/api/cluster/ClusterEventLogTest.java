@@ -3,11 +3,10 @@ package io.serviceregistry.node.api.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.api.cluster.ClusterEvent.Kind;
-import io.serviceregistry.node.net.tls.NodeTlsStatus;
-import io.serviceregistry.node.replication.ConsensusView.Role;
-import io.serviceregistry.node.replication.suspension.Suspension;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.RealSocketErrors;
+import io.serviceregistry.proto.v1.ResponseHeader;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -47,7 +46,7 @@ class ClusterEventLogTest {
 
     @Test
     void recordsItsOwnStartAndTheLeaderFirst() {
-        assertThat(eventTexts()).containsExactlyInAnyOrder("NODE_STARTED n1", "LEADER_ELECTED n2 4");
+        assertThat(eventTexts()).containsExactly("LEADER_ELECTED n2 4", "NODE_STARTED n1");
     }
 
     @Test
@@ -247,37 +246,16 @@ class ClusterEventLogTest {
                 .toList();
     }
 
-    private NodeStatusReport status(String nodeId, long uptimeMillis) {
-        return new NodeStatusReport(
-                nodeId,
-                Role.FOLLOWER,
-                leader,
-                new StateVersion(1, 2, 3),
-                "1.2.3",
-                Availability.of(ready),
-                "",
-                term,
-                0,
-                0,
-                0,
-                0,
-                0,
-                held,
-                uptimeMillis,
-                0,
-                0,
-                ConsistencyCheckStatus.NONE,
-                1,
-                1,
-                false,
-                NodeTlsStatus.OFF,
-                false,
-                false,
-                "",
-                "",
-                Suspension.NONE,
-                List.of(),
-                DataSizeStatus.UNKNOWN,
-                ReplicaSetStatus.NONE);
+    private StatusResponse status(String nodeId, long uptimeMillis) {
+        return StatusResponse.newBuilder()
+                .setHeader(ResponseHeader.newBuilder()
+                        .setNodeId(nodeId)
+                        .setLeaderId(leader)
+                        .setRegistryTimeMillis(3))
+                .setReady(ready)
+                .setTerm(term)
+                .addAllHeldServices(held)
+                .setUptimeMillis(uptimeMillis)
+                .build();
     }
 }

@@ -6,14 +6,13 @@ import io.serviceregistry.node.consistency.DigestMismatch;
 import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.command.LogEntry;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.net.tls.NodeTlsStatus;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.replication.LocalLogReader;
 import io.serviceregistry.node.replication.ViewPublisher;
-import io.serviceregistry.node.replication.suspension.Suspension;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualConsensus;
 import java.time.Duration;
@@ -120,37 +119,7 @@ class ReadinessPolicyTest {
     @ParameterizedTest
     @CsvSource({"READY, true, true", "ELECTING, false, true", "NOT_READY, false, false"})
     void loadBalancersKeepANodeDuringAnElection(Availability availability, boolean ready, boolean acceptsTraffic) {
-        NodeStatusReport status = new NodeStatusReport(
-                "n1",
-                Role.FOLLOWER,
-                "",
-                new StateVersion(0, 0, 0),
-                "",
-                availability,
-                "",
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                List.of(),
-                0,
-                0,
-                0,
-                ConsistencyCheckStatus.NONE,
-                1,
-                1,
-                false,
-                NodeTlsStatus.OFF,
-                false,
-                false,
-                "",
-                "",
-                Suspension.NONE,
-                List.of(),
-                DataSizeStatus.UNKNOWN,
-                ReplicaSetStatus.NONE);
+        NodeHealth status = new NodeHealth("n1", Role.FOLLOWER, "", availability, "");
 
         assertThat(status.ready()).isEqualTo(ready);
         assertThat(status.acceptsTraffic()).isEqualTo(acceptsTraffic);
@@ -165,6 +134,25 @@ class ReadinessPolicyTest {
         assertRejects("repairing");
         node.alive = false;
         assertRejects("has closed");
+    }
+
+    @Test
+    void aNodeRejectsRequestsUntilTheFeatureLevelOfOlderDataHasRisen() {
+        node.featureLevel = FeatureLevel.OLDEST_SERVED - 1;
+        becomeReady();
+        assertRejects("has not risen to feature level " + FeatureLevel.OLDEST_SERVED);
+
+        node.featureLevel = FeatureLevel.OLDEST_SERVED;
+
+        assertThat(readiness.notReadyReason()).isEmpty();
+    }
+
+    @Test
+    void aNodeWithoutAQuorumServesStaleReadsFromOlderData() {
+        node.featureLevel = FeatureLevel.OLDEST_SERVED - 1;
+        waitForALeaderInVain();
+
+        assertThat(readiness.servesStaleReads()).isTrue();
     }
 
     @Test
@@ -229,6 +217,7 @@ class ReadinessPolicyTest {
         private boolean alive = true;
         private boolean repairing;
         private boolean restoring;
+        private int featureLevel = FeatureLevel.OLDEST_SERVED;
         private boolean shedsClients;
         private Optional<String> stall = Optional.empty();
         private Optional<DigestMismatch> divergence = Optional.empty();
@@ -247,6 +236,11 @@ class ReadinessPolicyTest {
         @Override
         public boolean isRestoring() {
             return restoring;
+        }
+
+        @Override
+        public int featureLevel() {
+            return featureLevel;
         }
 
         @Override

@@ -11,6 +11,8 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.permission.AccessRule;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.state.DeleteNamespace;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -78,6 +80,17 @@ class StaleReadPolicyTest {
                 .allMatch(stale::mayBeRevoked);
         assertThat(List.of(rights("token:other", 501), new Permissions(true, List.of())))
                 .noneMatch(stale::mayBeRevoked);
+    }
+
+    @Test
+    void distrustsTheGrantsThatAnUnappliedDeletionOfANamespaceChanges() {
+        applyUpTo(COMMITTED_INDEX);
+        append(0, new DeleteNamespace("default", false));
+        advanceSeconds(1);
+
+        Grant reader = new Grant("jwt:ana", List.of(AuthFixtures.rule(AccessVerb.DISCOVER, "*")), "", Grant.NEVER, "");
+        assertThat(stale.mayBeRevoked(new Permissions(false, List.of(reader)))).isTrue();
+        assertThat(stale.mayBeRevoked(PAY_PERMISSIONS)).isFalse();
     }
 
     @Test

@@ -1,9 +1,11 @@
 package io.serviceregistry.node.api.federation;
 
+import static io.serviceregistry.node.testkit.ErrorConditions.errorCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.error.ClusterNotMirroredException;
 import io.serviceregistry.node.api.error.NotServingException;
@@ -17,7 +19,6 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.CoalescedRevisions;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.ManualClock;
-import io.serviceregistry.node.watch.TooManyWatchesException;
 import io.serviceregistry.node.watch.WatchMessage.Resync;
 import io.serviceregistry.node.watch.WatchTooSlowException;
 import java.lang.ref.WeakReference;
@@ -258,7 +259,8 @@ class FederatedWatchTest {
                 .map(each -> each.openAndSettle(node))
                 .toList();
         assertThatThrownBy(() -> FederatedWatcher.of("east").open(node))
-                .hasCauseInstanceOf(TooManyWatchesException.class);
+                .cause()
+                .has(errorCode(ErrorCode.TOO_MANY_WATCHES));
 
         node.admission.stop();
         node.settle();

@@ -30,7 +30,7 @@ class HealthyCountCacheTest {
                     int live = (int)
                             healthy.stream().filter(each -> !each.preserved()).count();
                     assertThat(cache.of("", view, SERVICE, selector))
-                            .isEqualTo(new FailoverCandidates.HealthyCount(live, healthy.size()));
+                            .isEqualTo(new FailoverCandidates.HealthyCount(live, live > 0 ? live : healthy.size()));
                 }
             });
         });

@@ -2,9 +2,7 @@ package io.serviceregistry.node.api.federation;
 
 import io.serviceregistry.node.api.RecordingWrites;
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeFeed;
@@ -27,7 +25,6 @@ final class RecordedCluster {
 
     RecordedCluster(String id) {
         this.id = id;
-        log.change(registry -> registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST)));
         views.put(revision(), view());
         log.setListeners(
                 set -> {

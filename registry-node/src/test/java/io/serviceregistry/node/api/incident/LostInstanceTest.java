@@ -8,7 +8,6 @@ import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceTrace;
 import io.serviceregistry.node.core.catalog.command.RemoveCritical;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;
@@ -144,8 +143,7 @@ class LostInstanceTest {
 
     @Test
     void aLowerFeatureLevelRecordsNoTrace() {
-        StateMachineDriver old = StateMachineDriver.started();
-        old.apply(new RaiseFeatureLevel(old.term(), FeatureLevel.INSTANCE_TRACES - 1));
+        StateMachineDriver old = StateMachineDriver.startedAt(FeatureLevel.INSTANCE_TRACES - 1);
         old.register("pay/p1");
 
         assertThat(old.image().history().values())

@@ -2,8 +2,6 @@ package io.serviceregistry.node.api.incident;
 
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -16,7 +14,6 @@ final class OutageFixture {
 
     OutageFixture() {
         registry.stampWallTime(0);
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
     }
 
     /** Registers an instance that never renews, on a host that is named after its id. */

@@ -21,9 +21,7 @@ import io.serviceregistry.node.config.section.RateLimitConfig;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -51,10 +49,7 @@ class AdmissionControlTest {
     private static final RequiredPermission NEED =
             RequiredPermission.of(AccessVerb.DISCOVER, Fixtures.service("payments"));
     private static final ApiCaller ANONYMOUS = AuthFixtures.anonymous(Duration.ofSeconds(10));
-    private static final ApiCaller PAY = new ApiCaller(
-            AuthFixtures.ADDRESS,
-            Duration.ofSeconds(10),
-            RequestCredentials.of(List.of("Bearer " + AuthFixtures.token("pay")), null));
+    private static final ApiCaller PAY = withToken(AuthFixtures.token("pay"));
 
     private final RecordingWrites log = new RecordingWrites();
     private final ManualReadiness readiness = new ManualReadiness();
@@ -65,9 +60,30 @@ class AdmissionControlTest {
     @BeforeEach
     void enforceAccessControl() {
         admission = admission(AuthFixtures.NO_RATE_LIMITS);
-        apply(new RaiseFeatureLevel(1, FeatureLevel.NEWEST));
         apply(new SetClosed(true));
         apply(grant("pay", rule(AccessVerb.DISCOVER, "payments")));
+    }
+
+    @Test
+    void aRequestCountsUnderANameOnlyIfItsTokenIsValid() {
+        assertThat(admission.callerName(withToken(AuthFixtures.token("pay")))).isEqualTo("token:pay");
+        assertThat(admission.callerName(withToken(AuthFixtures.wrongToken("pay"))))
+                .isEqualTo("invalid credentials");
+        assertThat(admission.callerName(withToken("other"))).isEqualTo("invalid credentials");
+
+        ApiCaller unknownHere = withToken(AuthFixtures.token("new"));
+        admit(unknownHere);
+        apply(grant("new", rule(AccessVerb.DISCOVER, "payments")));
+        assertThat(admission.callerName(unknownHere)).isEqualTo("token:new");
+    }
+
+    @Test
+    void aStreamCountsUnderTheTokenInItsFirstMessage() {
+        RequestCredentials headers = RequestCredentials.of(List.of(), null);
+        admit(new ApiCaller("", Duration.ZERO, headers.withFallbackToken(AuthFixtures.token("pay"))));
+
+        assertThat(admission.callerName(new ApiCaller("", Duration.ZERO, headers)))
+                .isEqualTo("token:pay");
     }
 
     @Test
@@ -230,6 +246,11 @@ class AdmissionControlTest {
 
     private AdmittedRequest admit(ApiCaller caller) {
         return admission.admit(caller, ApiRequestKind.READ, NEED);
+    }
+
+    private static ApiCaller withToken(String token) {
+        return new ApiCaller(
+                AuthFixtures.ADDRESS, Duration.ofSeconds(10), RequestCredentials.of(List.of("Bearer " + token), null));
     }
 
     private AdmissionControl admission(RateLimitConfig limits) {

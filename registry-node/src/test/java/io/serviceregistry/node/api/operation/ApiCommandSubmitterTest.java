@@ -109,15 +109,17 @@ class ApiCommandSubmitterTest {
 
     @Test
     void rejectsACommandAboveTheFeatureLevel() {
-        SetOverride command = Fixtures.override(Fixtures.zone("a"), DeclaredInstanceStatus.DOWN);
+        SetOverride command =
+                new SetOverride(Fixtures.zone("a"), DeclaredInstanceStatus.DOWN, "", "", 0, List.of(), false, 1_000);
+        log.startOverAt(FeatureLevel.VACANT_HOSTS - 1);
         assertThatThrownBy(
                         () -> submissions.submit(CALLER, ApiRequestKind.OVERRULE, WritePriority.LEAVE, null, command))
                 .isInstanceOf(FeatureLevelRequiredException.class)
-                .hasMessage("the request needs feature level 2, and the cluster is at level 1:"
+                .hasMessage("the request needs feature level 14, and the cluster is at level 13:"
                         + " a member runs an older version, or the upgrade is not finalized yet");
         assertThat(log.submitted()).isEmpty();
 
-        log.change(registry -> registry.apply(new RaiseFeatureLevel(registry.term(), 2)));
+        log.change(registry -> registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.VACANT_HOSTS)));
         submissions
                 .submit(CALLER, ApiRequestKind.OVERRULE, WritePriority.LEAVE, null, command)
                 .join();
@@ -182,10 +184,8 @@ class ApiCommandSubmitterTest {
     void theRejectionOfAnInternalWriteNamesNoUsers() {
         long term = log.views().current().image().scalars().term();
         submit("payments/i-1");
-        Stream.of(new RaiseFeatureLevel(term, FeatureLevel.QUOTAS), new SetDataLimit(term, 1))
-                .forEach(command -> log.submit(
-                                WritePriority.REGISTRATION, LoggedCommand.internal(command), CALLER.timeout())
-                        .join());
+        log.submit(WritePriority.REGISTRATION, LoggedCommand.internal(new SetDataLimit(term, 1)), CALLER.timeout())
+                .join();
 
         assertThat(largestUsers(CALLER)).contains("default/payments");
         assertThat(largestUsers(ApiCaller.INTERNAL)).isEmpty();

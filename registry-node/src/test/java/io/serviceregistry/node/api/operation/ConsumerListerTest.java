@@ -52,6 +52,18 @@ class ConsumerListerTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"COMPLETE, UNSUPPORTED", "UNREACHABLE, UNREACHABLE"})
+    void aNodeThatSendsNoRequestCountsIsNamed(Coverage reported, Coverage listed) {
+        peer.complete(new NodeConsumerReport("n2", reported, 5, List.of()));
+
+        assertThat(lister.topCallers(AuthFixtures.anonymous(Duration.ofSeconds(1)), 0)
+                        .join()
+                        .nodes())
+                .extracting(NodeConsumerReport::coverage)
+                .containsExactly(Coverage.COMPLETE, listed);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "COMPLETE, 60, '', true",
         "COMPLETE, 59, '', false",

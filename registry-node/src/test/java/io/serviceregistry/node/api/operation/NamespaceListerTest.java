@@ -1,17 +1,21 @@
 package io.serviceregistry.node.api.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
+import io.serviceregistry.node.api.FixedConsensusView;
 import io.serviceregistry.node.api.RecordingWrites;
-import io.serviceregistry.node.api.operation.NamespaceLister.Page;
-import io.serviceregistry.node.api.operation.NamespaceLister.Summary;
-import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualReadiness;
+import io.serviceregistry.proto.v1.ListNamespacesRequest;
+import io.serviceregistry.proto.v1.ListNamespacesResponse;
+import io.serviceregistry.proto.v1.NamespaceSummary;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,12 +31,15 @@ class NamespaceListerTest {
     private final RecordingWrites log = new RecordingWrites();
     private final NamespaceLister list = new NamespaceLister(
             "local",
-            new ConsistentViewProvider(
-                    deadline -> CompletableFuture.completedFuture(log.views().current()),
-                    log.views(),
-                    OptionalLong::empty,
-                    timer),
-            AuthFixtures.open(new ManualReadiness()));
+            new AuthorizedCatalogReader(
+                    new ConsistentViewProvider(
+                            deadline -> CompletableFuture.completedFuture(
+                                    log.views().current()),
+                            log.views(),
+                            OptionalLong::empty,
+                            timer),
+                    AuthFixtures.open(new ManualReadiness())),
+            new ResponseHeaderMapper(GrpcApiFixture.CLUSTER, FixedConsensusView.leader("n1"), () -> 0));
 
     @AfterEach
     void stop() {
@@ -48,8 +55,15 @@ class NamespaceListerTest {
             registry.apply(Fixtures.updateStatus("payments/i-2", 0, DeclaredInstanceStatus.DOWN));
             registry.register(Fixtures.register(in("staging")));
         });
-        assertThat(page(0, "").namespaces())
-                .containsExactly(new Summary("default", 2, 1, 0, 3, 2), new Summary("staging", 1, 0, 0, 1, 1));
+        assertThat(page(0, "").getNamespacesList())
+                .extracting(
+                        NamespaceSummary::getNamespace,
+                        NamespaceSummary::getServices,
+                        NamespaceSummary::getImpairedServices,
+                        NamespaceSummary::getHeldServices,
+                        NamespaceSummary::getTotal,
+                        NamespaceSummary::getHealthy)
+                .containsExactly(tuple("default", 2, 1, 0, 3, 2), tuple("staging", 1, 0, 0, 1, 1));
     }
 
     @Test
@@ -60,21 +74,22 @@ class NamespaceListerTest {
             List<String> found = new ArrayList<>();
             String token = "";
             do {
-                Page page = page(size, token);
-                page.namespaces().forEach(each -> found.add(each.namespace()));
-                token = page.nextPageToken();
+                ListNamespacesResponse page = page(size, token);
+                page.getNamespacesList().forEach(each -> found.add(each.getNamespace()));
+                token = page.getNextPageToken();
             } while (!token.isEmpty());
             assertThat(found).as("pages of %s", size).isEqualTo(names);
         }
     }
 
-    private Page page(int size, String token) {
-        return list.page(
-                        AuthFixtures.anonymous(Duration.ofSeconds(5)),
-                        size,
-                        token,
-                        ReadConsistencyParameters.LINEARIZABLE)
-                .join();
+    private ListNamespacesResponse page(int size, String token) {
+        var request = ListNamespacesRequest.newBuilder()
+                .setPageSize(size)
+                .setPageToken(token)
+                .build();
+        return list.listNamespaces(AuthFixtures.anonymous(Duration.ofSeconds(5)), request)
+                .join()
+                .get();
     }
 
     private static InstanceSpec in(String namespace) {

@@ -1,18 +1,18 @@
 package io.serviceregistry.node.api.operation;
 
+import static io.serviceregistry.node.testkit.ErrorConditions.errorCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.serviceregistry.internal.ErrorCode;
+import io.serviceregistry.node.api.FixedConsensusView;
 import io.serviceregistry.node.api.RecordingWrites;
-import io.serviceregistry.node.api.error.InvalidPageTokenException;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadConsistencyParameters;
-import io.serviceregistry.node.api.request.RecentChangesQuery;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -21,9 +21,13 @@ import io.serviceregistry.node.testkit.ParserFuzzer;
 import io.serviceregistry.node.time.SystemClock;
 import io.serviceregistry.node.watch.WatchHub;
 import io.serviceregistry.node.watch.WatchLimits;
+import io.serviceregistry.proto.v1.ListChangesRequest;
+import io.serviceregistry.proto.v1.ListHistoryRequest;
+import io.serviceregistry.proto.v1.ListOverridesRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -38,7 +42,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Fuzzes page tokens. Any caller can compute a valid checksum, so every token content must either yield a page or be rejected. */
 class PageTokenCodecFuzzTest {
     private static final ApiCaller CALLER = AuthFixtures.anonymous(Duration.ofSeconds(5));
-    private static final RecentChangesQuery ALL = new RecentChangesQuery("", "", "", List.of(), 0, 0);
+    private static final PageTokenCodec CHANGES =
+            PageTokenCodec.ofChanges("test", 0, ListChangesRequest.getDefaultInstance(), Set.of());
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final RecordingWrites log = new RecordingWrites();
@@ -49,13 +54,15 @@ class PageTokenCodecFuzzTest {
             log.views(),
             OptionalLong::empty,
             timer);
-    private final AdmissionControl admission = AuthFixtures.open(new ManualReadiness());
+    private final AuthorizedCatalogReader authorized =
+            new AuthorizedCatalogReader(reads, AuthFixtures.open(new ManualReadiness()));
+    private final ResponseHeaderMapper headers =
+            new ResponseHeaderMapper(GrpcApiFixture.CLUSTER, FixedConsensusView.leader("n1"), () -> 0);
 
     @BeforeEach
     void populateRegistry() {
         log.setListeners(changes -> hub.onChanges(List.of(changes), log.views().current()), hub::onReset);
         Stream.<Command>of(
-                        new RaiseFeatureLevel(1, FeatureLevel.NEWEST),
                         Fixtures.register("payments/i-1"),
                         Fixtures.register("payments/i-2"),
                         Fixtures.override("payments/i-1", DeclaredInstanceStatus.DOWN))
@@ -72,15 +79,13 @@ class PageTokenCodecFuzzTest {
     @ParameterizedTest
     @ValueSource(strings = {"2.1", "2.2147483647", "-9223372036854775808.0"})
     void fuzzesChangeTokens(String position) {
-        fuzz(PageTokenCodec.ofChanges("test", 0, ALL), position, this::changes);
+        fuzz(CHANGES, position, this::changes);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"2.2147483648", "2.-2147483648", "2.-1"})
     void rejectsAnOutOfRangeChangeIndex(String position) {
-        assertThatThrownBy(
-                        () -> changes(PageTokenCodec.ofChanges("test", 0, ALL).after(position)))
-                .isInstanceOf(InvalidPageTokenException.class);
+        assertThatThrownBy(() -> changes(CHANGES.after(position))).has(errorCode(ErrorCode.INVALID_PAGE_TOKEN));
     }
 
     @ParameterizedTest
@@ -88,36 +93,52 @@ class PageTokenCodecFuzzTest {
     void fuzzesHistoryTokens(String position) {
         ServiceKey payments = Fixtures.service("payments");
         ServiceHistoryReader history =
-                new ServiceHistoryReader("test", reads, admission, Runnable::run, new SystemClock());
+                new ServiceHistoryReader("test", authorized, headers, Runnable::run, new SystemClock());
 
         fuzz(
                 PageTokenCodec.ofHistory("test", 0, payments, ""),
                 position,
-                token -> history.page(CALLER, payments, "", 1, token, ReadConsistencyParameters.LINEARIZABLE)
+                token -> history.listHistory(
+                                CALLER,
+                                ListHistoryRequest.newBuilder()
+                                        .setService("payments")
+                                        .setPageSize(1)
+                                        .setPageToken(token)
+                                        .build())
                         .join());
     }
 
     @Test
     void fuzzesOverrideTokens() {
-        StatusOverrideLister overrides = new StatusOverrideLister("test", reads, admission, Runnable::run);
+        StatusOverrideLister overrides = new StatusOverrideLister("test", authorized, headers);
 
         fuzz(
                 PageTokenCodec.ofOverrides("test", ""),
                 "default\npayments\ni-0\n",
                 token -> overrides
-                        .page(CALLER, "", 1, token, ReadConsistencyParameters.LINEARIZABLE)
+                        .listOverrides(
+                                CALLER,
+                                ListOverridesRequest.newBuilder()
+                                        .setPageSize(1)
+                                        .setPageToken(token)
+                                        .build())
                         .join());
     }
 
     private void changes(String token) {
-        new RecentChangesReader("test", reads, admission, hub.history())
-                .page(CALLER, ALL, 1, token)
+        new RecentChangesReader("test", authorized, headers, hub.history())
+                .listChanges(
+                        CALLER,
+                        ListChangesRequest.newBuilder()
+                                .setPageSize(1)
+                                .setPageToken(token)
+                                .build())
                 .join();
     }
 
     private void fuzz(PageTokenCodec tokens, String position, Consumer<String> page) {
-        ParserFuzzer.text(getClass(), tokens.after(position), InvalidPageTokenException.class, page::accept);
+        ParserFuzzer.text(getClass(), tokens.after(position), errorCode(ErrorCode.INVALID_PAGE_TOKEN), page::accept);
         ParserFuzzer.text(
-                getClass(), position, InvalidPageTokenException.class, text -> page.accept(tokens.after(text)));
+                getClass(), position, errorCode(ErrorCode.INVALID_PAGE_TOKEN), text -> page.accept(tokens.after(text)));
     }
 }

@@ -1,9 +1,10 @@
 package io.serviceregistry.node.api.operation;
 
+import static io.serviceregistry.node.testkit.ErrorConditions.errorCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.node.api.error.InvalidPageTokenException;
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.HealthFilter;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.InstanceSelector;
@@ -83,6 +84,6 @@ class PageTokenCodecTest {
     }
 
     private static void assertRejected(PageTokenCodec tokens, String token) {
-        assertThatThrownBy(() -> tokens.decode(token)).isInstanceOf(InvalidPageTokenException.class);
+        assertThatThrownBy(() -> tokens.decode(token)).has(errorCode(ErrorCode.INVALID_PAGE_TOKEN));
     }
 }

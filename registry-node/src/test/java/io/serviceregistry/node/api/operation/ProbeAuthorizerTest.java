@@ -22,7 +22,6 @@ import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.FeatureLevel;
@@ -249,8 +248,7 @@ class ProbeAuthorizerTest {
     }
 
     private void enforceAt(int level) {
-        long term = log.views().current().image().scalars().term();
-        apply(LoggedCommand.internal(new RaiseFeatureLevel(term, level)));
+        log.startOverAt(level);
         allow(AccessVerb.REGISTER);
         apply(AuthFixtures.byOperator(new SetClosed(true)));
     }

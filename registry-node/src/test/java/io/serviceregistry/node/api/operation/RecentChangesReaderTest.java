@@ -1,22 +1,26 @@
 package io.serviceregistry.node.api.operation;
 
+import static io.serviceregistry.node.testkit.ErrorConditions.errorCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.serviceregistry.internal.ErrorCode;
+import io.serviceregistry.node.api.FixedConsensusView;
 import io.serviceregistry.node.api.RecordingWrites;
-import io.serviceregistry.node.api.error.InvalidPageTokenException;
-import io.serviceregistry.node.api.operation.RecentChangesReader.Page;
-import io.serviceregistry.node.api.request.RecentChangesQuery;
-import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import io.serviceregistry.node.watch.WatchHub;
 import io.serviceregistry.node.watch.WatchLimits;
+import io.serviceregistry.proto.v1.ChangeReason;
+import io.serviceregistry.proto.v1.ListChangesRequest;
+import io.serviceregistry.proto.v1.ListChangesResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +32,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class RecentChangesReaderTest {
-    private static final RecentChangesQuery ALL = new RecentChangesQuery("", "", "", List.of(), 0, 0);
     private static final int RETAINED = 10;
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -37,12 +40,15 @@ class RecentChangesReaderTest {
             new WatchLimits(RETAINED, 1 << 20, 1), () -> log.views().current(), Runnable::run, Runnable::run);
     private final RecentChangesReader past = new RecentChangesReader(
             "local",
-            new ConsistentViewProvider(
-                    deadline -> CompletableFuture.completedFuture(log.views().current()),
-                    log.views(),
-                    OptionalLong::empty,
-                    timer),
-            AuthFixtures.open(new ManualReadiness()),
+            new AuthorizedCatalogReader(
+                    new ConsistentViewProvider(
+                            deadline -> CompletableFuture.completedFuture(
+                                    log.views().current()),
+                            log.views(),
+                            OptionalLong::empty,
+                            timer),
+                    AuthFixtures.open(new ManualReadiness())),
+            new ResponseHeaderMapper(GrpcApiFixture.CLUSTER, FixedConsensusView.leader("n1"), () -> 0),
             hub.history());
 
     RecentChangesReaderTest() {
@@ -60,7 +66,7 @@ class RecentChangesReaderTest {
 
     @Test
     void listsNewestFirst() {
-        assertThat(changeTexts(page(ALL, 0, "")))
+        assertThat(changeTexts(page(all(), 0, "")))
                 .containsExactly(
                         "orders/i-1 DEREGISTERED",
                         "payments/i-1 OVERRIDDEN",
@@ -70,34 +76,32 @@ class RecentChangesReaderTest {
 
     @Test
     void filtersByNameSubstringReasonAndTime() {
-        assertThat(changeTexts(page(new RecentChangesQuery("default", "ord", "", List.of(), 0, 0), 0, "")))
+        assertThat(changeTexts(page(all().setNamespace("default").setService("ord"), 0, "")))
                 .containsExactly("orders/i-1 DEREGISTERED", "orders/i-1 REGISTERED");
-        assertThat(changeTexts(page(new RecentChangesQuery("", "", "-2", List.of(), 0, 0), 0, "")))
-                .isEmpty();
-        assertThat(changeTexts(page(new RecentChangesQuery("", "", "", List.of(ChangeReason.OVERRIDDEN), 0, 0), 0, "")))
+        assertThat(changeTexts(page(all().setInstanceId("-2"), 0, ""))).isEmpty();
+        assertThat(changeTexts(page(all().addReasons(ChangeReason.CHANGE_REASON_OVERRIDDEN), 0, "")))
                 .containsExactly("payments/i-1 OVERRIDDEN");
-        assertThat(changeTexts(page(new RecentChangesQuery("other", "", "", List.of(), 0, 0), 0, "")))
-                .isEmpty();
-        assertThat(changeTexts(page(new RecentChangesQuery("", "", "", List.of(), Long.MAX_VALUE, 0), 0, "")))
+        assertThat(changeTexts(page(all().setNamespace("other"), 0, ""))).isEmpty();
+        assertThat(changeTexts(page(all().setSinceMillis(Long.MAX_VALUE), 0, "")))
                 .isEmpty();
     }
 
     @Test
     void pagesContainEveryChangeOnceDespiteNewChanges() {
-        List<String> all = changeTexts(page(ALL, 0, ""));
+        List<String> all = changeTexts(page(all(), 0, ""));
         for (int size = 1; size <= all.size(); size++) {
             List<String> found = new ArrayList<>();
             String token = "";
             do {
-                Page page = page(ALL, size, token);
+                ListChangesResponse page = page(all(), size, token);
                 found.addAll(changeTexts(page));
-                token = page.nextPageToken();
+                token = page.getNextPageToken();
             } while (!token.isEmpty());
             assertThat(found).as("pages of %s", size).isEqualTo(all);
         }
-        String token = page(ALL, 3, "").nextPageToken();
+        String token = page(all(), 3, "").getNextPageToken();
         apply(Fixtures.register("payments/i-2"));
-        assertThat(changeTexts(page(ALL, 3, token))).containsExactly("payments/i-1 REGISTERED");
+        assertThat(changeTexts(page(all(), 3, token))).containsExactly("payments/i-1 REGISTERED");
     }
 
     @Test
@@ -105,37 +109,43 @@ class RecentChangesReaderTest {
         for (int i = 0; i < 2 * RETAINED; i++) {
             apply(Fixtures.register("many/i-" + i));
         }
-        Page page = page(ALL, 0, "");
-        assertThat(page.changes()).hasSize(RETAINED);
-        assertThat(page.nextPageToken()).isEmpty();
-        assertThat(page.oldestRevision()).isEqualTo(page.newestRevision() - RETAINED + 1);
-        assertThat(page.newestRevision())
+        ListChangesResponse page = page(all(), 0, "");
+        assertThat(page.getChangesList()).hasSize(RETAINED);
+        assertThat(page.getNextPageToken()).isEmpty();
+        assertThat(page.getOldestRevision()).isEqualTo(page.getNewestRevision() - RETAINED + 1);
+        assertThat(page.getNewestRevision())
                 .isEqualTo(log.views().current().image().revision());
     }
 
     @Test
     void rejectsATokenOfAnotherQuery() {
-        String token = page(ALL, 1, "").nextPageToken();
-        assertThatThrownBy(() -> page(new RecentChangesQuery("", "orders", "", List.of(), 0, 0), 1, token))
-                .isInstanceOf(InvalidPageTokenException.class);
+        String token = page(all(), 1, "").getNextPageToken();
+        assertThatThrownBy(() -> page(all().setService("orders"), 1, token))
+                .has(errorCode(ErrorCode.INVALID_PAGE_TOKEN));
     }
 
     private void apply(Command command) {
         var unused = log.submit(WritePriority.LEAVE, LoggedCommand.internal(command), Duration.ofSeconds(1));
     }
 
-    private Page page(RecentChangesQuery query, int size, String token) {
-        return past.page(AuthFixtures.anonymous(Duration.ofSeconds(5)), query, size, token)
-                .join();
+    private static ListChangesRequest.Builder all() {
+        return ListChangesRequest.newBuilder();
     }
 
-    private static List<String> changeTexts(Page page) {
-        return page.changes().stream()
-                .map(each -> each.change().key().service().service()
+    private ListChangesResponse page(ListChangesRequest.Builder query, int size, String token) {
+        var request = query.setPageSize(size).setPageToken(token).build();
+        return past.listChanges(AuthFixtures.anonymous(Duration.ofSeconds(5)), request)
+                .join()
+                .get();
+    }
+
+    private static List<String> changeTexts(ListChangesResponse page) {
+        return page.getChangesList().stream()
+                .map(each -> each.getKey().getService()
                         + '/'
-                        + each.change().key().instanceId()
+                        + each.getKey().getInstanceId()
                         + ' '
-                        + each.change().reason())
+                        + each.getReason().name().replace("CHANGE_REASON_", ""))
                 .toList();
     }
 }

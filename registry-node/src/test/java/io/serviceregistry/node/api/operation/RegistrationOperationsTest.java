@@ -11,10 +11,12 @@ import io.serviceregistry.node.api.request.RequestIdGenerator;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -50,6 +52,29 @@ class RegistrationOperationsTest {
         assertThat(spec.removeAfterMillis()).isEqualTo(60_000);
         assertThat(registered.ttlMillis()).isEqualTo(15_000);
         assertThat(log.last().lane()).isEqualTo(WritePriority.REGISTRATION);
+    }
+
+    @Test
+    void cleansTheReasonOfADeregistrationInsteadOfRejectingIt() {
+        assertThat(crash("a\r\n\u001bb \uD83D." + "\uD83D\uDE00".repeat(300)).reasonRecorded())
+                .isTrue();
+        assertThat(((DeregisterInstance) log.lastCommand()).reason())
+                .isEqualTo("a   b  ." + "\uD83D\uDE00".repeat(247));
+    }
+
+    @Test
+    void deregistersWithoutTheReasonBelowItsFeatureLevelAndSaysSo() {
+        log.startOverAt(FeatureLevel.DEREGISTRATION_REASONS - 1);
+
+        assertThat(crash("exit code 3").reasonRecorded()).isFalse();
+        assertThat(log.lastCommand()).isEqualTo(new DeregisterInstance(Fixtures.key("payments/i-1"), 0));
+    }
+
+    private RegistrationOperations.Deregistered crash(String reason) {
+        register(15_000, 60_000);
+        return registrations
+                .deregister(CALLER, null, new DeregisterInstance(Fixtures.key("payments/i-1"), 0, reason, true))
+                .join();
     }
 
     @Test

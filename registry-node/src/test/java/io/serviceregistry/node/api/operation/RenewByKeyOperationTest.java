@@ -1,13 +1,14 @@
 package io.serviceregistry.node.api.operation;
 
+import static io.serviceregistry.node.testkit.ErrorConditions.errorCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.api.CatalogSources;
 import io.serviceregistry.node.api.RecordingWrites;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.RequestIdGenerator;
-import io.serviceregistry.node.api.view.NoSuchInstanceException;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.NoQuorumException;
@@ -113,9 +114,9 @@ class RenewByKeyOperationTest {
         log.change(registry -> registry.register(INSTANCE));
         catchUp();
         log.change(registry -> registry.apply(Fixtures.deregister(INSTANCE, 0)));
-        assertThatThrownBy(this::renew).hasCauseInstanceOf(NoSuchInstanceException.class);
+        assertThatThrownBy(this::renew).cause().has(errorCode(ErrorCode.INSTANCE_NOT_FOUND));
         catchUp();
-        assertThatThrownBy(this::renew).hasCauseInstanceOf(NoSuchInstanceException.class);
+        assertThatThrownBy(this::renew).cause().has(errorCode(ErrorCode.INSTANCE_NOT_FOUND));
     }
 
     @Test

@@ -1,9 +1,10 @@
 package io.serviceregistry.node.api.operation;
 
+import static io.serviceregistry.node.testkit.ErrorConditions.errorCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.api.error.InvalidPageTokenException;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.api.validation.SelectorParser;
 import io.serviceregistry.node.testkit.ParserFuzzer;
@@ -41,7 +42,7 @@ class RequestParsingFuzzTest {
         ParserFuzzer.text(
                 getClass(),
                 tokens.after("payments"),
-                InvalidPageTokenException.class,
+                errorCode(ErrorCode.INVALID_PAGE_TOKEN),
                 text -> assertThat(tokens.decode(text)).isEqualTo("payments"));
     }
 }

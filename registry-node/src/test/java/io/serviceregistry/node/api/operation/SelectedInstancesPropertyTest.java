@@ -40,11 +40,7 @@ class SelectedInstancesPropertyTest {
             List<InstanceView> inZone = all.instances().stream()
                     .filter(instance -> instance.instance().spec().zone().equals(zone))
                     .toList();
-            boolean liveElsewhere =
-                    all.instances().stream().anyMatch(each -> each.isKnownAlive() && !inZone.contains(each));
-            long healthy = inZone.stream()
-                    .filter(liveElsewhere ? InstanceView::isKnownAlive : InstanceView::isOffered)
-                    .count();
+            long healthy = inZone.stream().filter(InstanceView::isOffered).count();
             assertThat(chosen.spilledOver()).isEqualTo(healthy < min);
             assertThat(chosen.instances()).isEqualTo(chosen.spilledOver() ? all.instances() : inZone);
             assertThat(chosen.emptyReason()).isEqualTo(all.emptyReason());
@@ -69,7 +65,7 @@ class SelectedInstancesPropertyTest {
             String token;
             do {
                 int limit = 1 + random.nextInt(4);
-                Page page = new InstancePager(tokens, after, limit).of(all.instances());
+                Page page = new InstancePager(() -> tokens, after, limit).of(all.instances());
                 token = page.nextToken();
                 assertThat(page.to() - page.from())
                         .as("full, or the last")
@@ -93,7 +89,7 @@ class SelectedInstancesPropertyTest {
                     .instances();
             String after = "i-" + random.nextInt(10);
             PageTokenCodec tokens = PageTokenCodec.ofServices("local", "default"); // unused by this test
-            Page rest = new InstancePager(tokens, after, 0).of(all);
+            Page rest = new InstancePager(() -> tokens, after, 0).of(all);
             assertThat(all.subList(rest.from(), rest.to()))
                     .isEqualTo(all.stream()
                             .filter(instance ->

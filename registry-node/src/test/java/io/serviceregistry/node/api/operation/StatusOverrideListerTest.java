@@ -1,24 +1,26 @@
 package io.serviceregistry.node.api.operation;
 
+import static io.serviceregistry.node.testkit.ErrorConditions.errorCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.serviceregistry.internal.ErrorCode;
+import io.serviceregistry.node.api.FixedConsensusView;
 import io.serviceregistry.node.api.RecordingWrites;
-import io.serviceregistry.node.api.error.InvalidPageTokenException;
-import io.serviceregistry.node.api.operation.StatusOverrideLister.Page;
-import io.serviceregistry.node.api.request.ReadConsistencyParameters;
-import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
+import io.serviceregistry.node.api.message.RequestFields;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
-import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualReadiness;
+import io.serviceregistry.proto.v1.ListOverridesRequest;
+import io.serviceregistry.proto.v1.ListOverridesResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,16 +46,17 @@ class StatusOverrideListerTest {
     private final RecordingWrites log = new RecordingWrites();
     private final StatusOverrideLister list = new StatusOverrideLister(
             "local",
-            new ConsistentViewProvider(
-                    deadline -> CompletableFuture.completedFuture(log.views().current()),
-                    log.views(),
-                    OptionalLong::empty,
-                    timer),
-            AuthFixtures.open(new ManualReadiness()),
-            Runnable::run);
+            new AuthorizedCatalogReader(
+                    new ConsistentViewProvider(
+                            deadline -> CompletableFuture.completedFuture(
+                                    log.views().current()),
+                            log.views(),
+                            OptionalLong::empty,
+                            timer),
+                    AuthFixtures.open(new ManualReadiness())),
+            new ResponseHeaderMapper(GrpcApiFixture.CLUSTER, FixedConsensusView.leader("n1"), () -> 0));
 
     StatusOverrideListerTest() {
-        log.change(registry -> registry.apply(new RaiseFeatureLevel(registry.term(), 2)));
         SCOPES.forEach(
                 scope -> log.change(registry -> registry.apply(Fixtures.override(scope, DeclaredInstanceStatus.DOWN))));
     }
@@ -68,7 +71,7 @@ class StatusOverrideListerTest {
         for (int size = 1; size <= SCOPES.size(); size++) {
             assertThat(all("", size)).as("pages of %s", size).isEqualTo(SCOPES);
         }
-        assertThat(page("", 0, "").nextPageToken()).isEmpty();
+        assertThat(page("", 0, "").getNextPageToken()).isEmpty();
     }
 
     @Test
@@ -79,40 +82,53 @@ class StatusOverrideListerTest {
 
     @Test
     void continuesAfterAnOverrideThatWasRemoved() {
-        String token = page("", 4, "").nextPageToken();
+        String token = page("", 4, "").getNextPageToken();
         log.change(registry -> registry.apply(new ClearOverride(SCOPES.get(3))));
         assertThat(scopes(page("", 1, token))).containsExactly(SCOPES.get(4));
     }
 
     @Test
     void rejectsATokenOfAnotherNamespace() {
-        String token = page("", 1, "").nextPageToken();
-        assertThatThrownBy(() -> page("default", 1, token)).isInstanceOf(InvalidPageTokenException.class);
+        String token = page("", 1, "").getNextPageToken();
+        assertThatThrownBy(() -> page("default", 1, token)).has(errorCode(ErrorCode.INVALID_PAGE_TOKEN));
     }
 
     private List<OverrideScope> all(String namespace, int size) {
         List<OverrideScope> found = new ArrayList<>();
         String token = "";
         do {
-            Page page = page(namespace, size, token);
-            assertThat(page.overrides()).hasSizeLessThanOrEqualTo(size);
+            ListOverridesResponse page = page(namespace, size, token);
+            assertThat(page.getOverridesList()).hasSizeLessThanOrEqualTo(size);
             found.addAll(scopes(page));
-            token = page.nextPageToken();
+            token = page.getNextPageToken();
         } while (!token.isEmpty());
         return found;
     }
 
-    private Page page(String namespace, int size, String token) {
-        return list.page(
-                        AuthFixtures.anonymous(Duration.ofSeconds(5)),
-                        namespace,
-                        size,
-                        token,
-                        new ReadConsistencyParameters(Level.LINEARIZABLE, 0, 0))
-                .join();
+    private ListOverridesResponse page(String namespace, int size, String token) {
+        var request = ListOverridesRequest.newBuilder()
+                .setNamespace(namespace)
+                .setPageSize(size)
+                .setPageToken(token)
+                .build();
+        return list.listOverrides(AuthFixtures.anonymous(Duration.ofSeconds(5)), request)
+                .join()
+                .get();
     }
 
-    private static List<OverrideScope> scopes(Page page) {
-        return page.overrides().stream().map(StatusOverride::scope).toList();
+    private static List<OverrideScope> scopes(ListOverridesResponse page) {
+        return page.getOverridesList().stream()
+                .map(each -> switch (each.getScopeCase()) {
+                    case INSTANCE -> OverrideScope.of(RequestFields.key("instance", true, each.getInstance()));
+                    case SERVICE ->
+                        OverrideScope.of(new ServiceKey(
+                                each.getService().getNamespace(),
+                                each.getService().getService()));
+                    case ZONE ->
+                        OverrideScope.of(new ZoneKey(
+                                each.getZone().getNamespace(), each.getZone().getZone()));
+                    default -> throw new AssertionError(each);
+                })
+                .toList();
     }
 }

@@ -18,9 +18,7 @@ import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.federation.SetRemote;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.CallerIdentity;
@@ -52,7 +50,6 @@ class AdmittedRequestTest {
 
     @BeforeEach
     void enforceAccessControlAndGrant() {
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.ACCESS_CONTROL));
         registry.apply(new SetClosed(true));
         viewAfter(grant("pay", rule(AccessVerb.DISCOVER, "payments")));
     }
@@ -78,7 +75,6 @@ class AdmittedRequestTest {
 
     @Test
     void aNamespaceWithARemoteHomeIsAllowedOnlyForMirrors() {
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
         CatalogView moved = viewAfter(new SetRemote(RemoteSamples.remote("west", "default"), false));
 
         assertThat(ticket.isAllowedBy(moved)).isFalse();
@@ -102,7 +98,6 @@ class AdmittedRequestTest {
 
     @Test
     void onlyAnAuthenticatedCallerLearnsTheAddressesOfAHome() {
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
         viewAfter(new SetRemote(RemoteSamples.remote("west", "default"), false));
         viewAfter(grant("pay"));
         AdmittedRequest anonymous = anonymous(Optional.empty());
@@ -134,7 +129,9 @@ class AdmittedRequestTest {
     }
 
     private String addressesOfHome(AdmittedRequest request) {
-        return ((WrongClusterException) catchThrowable(() -> request.require(view()))).addresses();
+        return ((WrongClusterException) catchThrowable(() -> request.require(view())))
+                .metadata()
+                .get("addresses");
     }
 
     private AdmittedRequest withInvalidCredentials(boolean retryable) {

@@ -19,11 +19,9 @@ import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -50,13 +48,11 @@ class ServiceHealthScanTest {
     @BeforeEach
     void registerSurvivors() {
         clock.advance(Duration.ofDays(1));
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.WEIGHTS));
         Stream.of("cart/a1", "cart/a2", "mail/a1").forEach(path -> register(path, "a"));
     }
 
     @Test
     void anExceededShareIsNamedToReadersAndExplainedToOperators() {
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
         for (String path : List.of("hidden/new", "own/new", "read/new")) {
             register(path, "a");
             registry.apply(TrafficSamples.canary(path));
@@ -144,7 +140,7 @@ class ServiceHealthScanTest {
         HealthCounts mail = overview.withLosses().rows().get(0).counts();
         var summary = new StatusCountCache()
                 .of(view(), view().view().findService(Fixtures.service("mail")).orElseThrow());
-        assertThat(mail.healthy()).isOne().isEqualTo(StatusCountCache.healthy(summary));
+        assertThat(mail.healthy()).isOne().isEqualTo(summary.healthy());
         assertThat(mail.held()).isEqualTo(5);
         assertThat(overview.massExpiries()).extracting(MassExpiry::zone).containsExactly("c");
     }

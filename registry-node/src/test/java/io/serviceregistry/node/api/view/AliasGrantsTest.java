@@ -4,8 +4,6 @@ import static io.serviceregistry.node.testkit.AuthFixtures.rule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.access.Permissions;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -27,7 +25,6 @@ class AliasGrantsTest {
 
     @BeforeEach
     void grantUnrelatedPermissions() {
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
         grant("unrelated", rule(AccessVerb.DISCOVER, "postgres"), rule(AccessVerb.REGISTER, "orders"));
     }
 

@@ -12,9 +12,7 @@ import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.auth.AuthenticationResult;
 import io.serviceregistry.node.auth.MissingPermissionTracker;
 import io.serviceregistry.node.core.access.SetClosed;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.federation.SetRemote;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -40,7 +38,6 @@ class CallerWatchAuthorizerTest {
 
     @BeforeEach
     void enforceAccessControl() {
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
         apply(new SetClosed(true));
         apply(grant("pay", rule(AccessVerb.DISCOVER, "payments")));
     }

@@ -26,17 +26,20 @@ class FailoverCandidatesTest {
     private static final long MAX_LOCAL_AGE_MILLIS = 30_000;
     private static final Instance INSTANCE = instance();
 
-    private final Map<AuthorizedReadView, HealthyCount> counts = new LinkedHashMap<>();
+    /** The number of live instances, and of those plus the retained ones. */
+    private record Sizes(int live, int all) {}
+
+    private final Map<AuthorizedReadView, Sizes> counts = new LinkedHashMap<>();
 
     @Test
-    void prefersLiveLocalInstancesThenFreshMirrorsThenRetainedLocalOnesThenStaleMirrors() {
+    void prefersLiveLocalInstancesThenFreshMirrorsAndCountsNoRetainedInstanceBesideALiveOne() {
         local(1, 4, MAX_LOCAL_AGE_MILLIS);
         mirror("stale", 5, true);
         mirror("west", 2, false);
         mirror("north", 3, false);
 
         assertThat(IntStream.rangeClosed(1, 5).mapToObj(this::choose))
-                .containsExactly("", "west", "north", "", "stale");
+                .containsExactly("", "west", "north", "stale", "stale");
         assertThat(groups()).containsExactly(":1", "west:2", "north:3", ":3", "stale:5");
     }
 
@@ -52,7 +55,7 @@ class FailoverCandidatesTest {
     @Test
     void expiredInstancesDoNotKeepCallsFromALiveMirror() {
         local(0, 5, 0);
-        counts.put(view(new CatalogOrigin("west", "west", false), 0), new HealthyCount(0, 6));
+        counts.put(view(new CatalogOrigin("west", "west", false), 0), new Sizes(0, 6));
         mirror("north", 1, false);
 
         assertThat(List.of(choose(1), choose(5), choose(6))).containsOnly("north");
@@ -62,7 +65,7 @@ class FailoverCandidatesTest {
     @Test
     void takesTheExpiredInstancesOfAMirrorIfNoneIsLive() {
         local(0, 0, 0);
-        counts.put(view(new CatalogOrigin("west", "west", false), 0), new HealthyCount(0, 6));
+        counts.put(view(new CatalogOrigin("west", "west", false), 0), new Sizes(0, 6));
 
         assertThat(choose(1)).isEqualTo("west");
     }
@@ -88,11 +91,11 @@ class FailoverCandidatesTest {
     }
 
     private void local(int live, int all, long ageMillis) {
-        counts.put(view(CatalogOrigin.LOCAL, ageMillis), new HealthyCount(live, all));
+        counts.put(view(CatalogOrigin.LOCAL, ageMillis), new Sizes(live, all));
     }
 
     private void mirror(String name, int healthy, boolean stale) {
-        counts.put(view(new CatalogOrigin(name, name, stale), 0), new HealthyCount(healthy, healthy));
+        counts.put(view(new CatalogOrigin(name, name, stale), 0), new Sizes(healthy, healthy));
     }
 
     /** Returns the name of the chosen remote, after checking that scanning and counting agree. */
@@ -100,7 +103,12 @@ class FailoverCandidatesTest {
         FailoverCandidates candidates = new FailoverCandidates(List.copyOf(counts.keySet()), MAX_LOCAL_AGE_MILLIS);
         AuthorizedReadView chosen =
                 candidates.choose(this::instances, minHealthy).from();
-        assertThat(candidates.chooseByCount(counts::get, minHealthy)).isSameAs(chosen);
+        assertThat(candidates.chooseByCount(
+                        from -> HealthyCount.of(
+                                counts.get(from).live(),
+                                counts.get(from).all() - counts.get(from).live()),
+                        minHealthy))
+                .isSameAs(chosen);
         return chosen.origin().remoteName();
     }
 
@@ -115,7 +123,7 @@ class FailoverCandidatesTest {
 
     /** Returns the counted instances, and one that is draining. */
     private List<InstanceView> instances(AuthorizedReadView from) {
-        HealthyCount count = counts.get(from);
+        Sizes count = counts.get(from);
         StateMachineDriver registry = StateMachineDriver.started();
         registry.register("orders/draining");
         registry.apply(Fixtures.override("orders/draining", DeclaredInstanceStatus.DRAINING));

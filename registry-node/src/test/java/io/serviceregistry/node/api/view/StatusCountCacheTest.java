@@ -2,12 +2,15 @@ package io.serviceregistry.node.api.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.RandomCatalogViews;
 import io.serviceregistry.node.testkit.SeededProperty;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -21,9 +24,14 @@ class StatusCountCacheTest {
             RandomCatalogViews.forEach(seed, view -> {
                 Map<EffectiveStatus, Integer> expected = new HashMap<>();
                 view.instancesOf(SERVICE).forEach(each -> expected.merge(each.status(), 1, Integer::sum));
+                List<InstanceView> healthy = TrafficRule.select(
+                        view.instancesOf(SERVICE).stream()
+                                .filter(InstanceView::isOffered)
+                                .toList(),
+                        InstanceView::preserved);
                 view.findService(SERVICE)
                         .ifPresent(service -> assertThat(cache.of(RandomCatalogViews.read(view), service))
-                                .isEqualTo(expected));
+                                .isEqualTo(new StatusCountCache.Counts(expected, healthy.size())));
             });
         });
     }

@@ -8,6 +8,7 @@ import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualScheduler;
 import java.time.Duration;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class RenewalTickerTest {
@@ -24,7 +25,35 @@ class RenewalTickerTest {
             renewAndWait(first, second);
             assertThat(first.batches()).isEqualTo(second.batches());
         }
-        assertThat(first.batches()).isEqualTo(4);
+        assertThat(first.batches()).as("the first renewal, and four ticks").isEqualTo(5);
+    }
+
+    @Test
+    void anIdleNodeSubmitsEachRenewalImmediately() {
+        RenewalBatcher batcher = start();
+        for (int renewals = 1; renewals <= 100; renewals++) {
+            renewAndWait(batcher);
+            assertThat(batcher.batches()).isEqualTo(renewals);
+            clock.advance(Duration.ofMillis(50 + renewals % 7));
+        }
+    }
+
+    @Test
+    void burstsAtTheDefaultRenewalIntervalShareOneBatchEachUntilTheNodeIsIdleAgain() {
+        RenewalBatcher batcher = start();
+        for (int burst = 1; burst <= 10; burst++) {
+            for (int request = 0; request < 10; request++) {
+                var unused = batcher.renew(LongStream.range(0, 100).toArray());
+                clock.advance(Duration.ofMillis(1));
+            }
+            clock.advance(Duration.ofMillis(4_990));
+            assertThat(batcher.batches()).as("only the first burst is split").isEqualTo(burst + 1);
+        }
+
+        clock.advance(Duration.ofMillis(1_110));
+        renewAndWait(batcher);
+
+        assertThat(batcher.batches()).isEqualTo(12);
     }
 
     @Test

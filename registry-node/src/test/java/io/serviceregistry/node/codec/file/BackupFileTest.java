@@ -7,6 +7,7 @@ import io.serviceregistry.node.codec.CorruptSnapshotException;
 import io.serviceregistry.node.codec.SampleStateImages;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.testkit.Fixtures;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,6 +43,16 @@ class BackupFileTest {
                         1_700_000_000_000L,
                         false,
                         SampleStateImages.withEverything()));
+    }
+
+    @Test
+    void roundTripsTheLargestInstance() throws IOException {
+        StateImage image = SampleStateImages.withOnly(Fixtures.largest("orders"));
+
+        Files.write(file, written(image));
+
+        assertThat(Files.size(file)).isGreaterThan(128 << 10);
+        assertThat(BackupFile.read(file).image()).isEqualTo(image);
     }
 
     @Test

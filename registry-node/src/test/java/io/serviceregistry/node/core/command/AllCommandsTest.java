@@ -43,6 +43,7 @@ import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.CallerIdentity;
+import io.serviceregistry.node.core.state.DeleteNamespace;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.AuthFixtures;
@@ -53,6 +54,7 @@ import io.serviceregistry.node.testkit.QuotaSamples;
 import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.node.testkit.SingleFieldVariants;
+import io.serviceregistry.node.testkit.TokenSamples;
 import io.serviceregistry.node.testkit.TrafficSamples;
 import io.serviceregistry.node.testkit.WeightSamples;
 import io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase;
@@ -98,8 +100,11 @@ class AllCommandsTest {
             new RaiseFeatureLevel(1, 2),
             new FoundCluster(1),
             new SetReplicaWait(1, 2),
+            new DeleteNamespace("shop", true),
             new SetGrant("token:a", List.of(AuthFixtures.rule(AccessVerb.DISCOVER, "payments")), "why", 1_000L, "hash"),
             new RevokeGrant("token:a"),
+            TokenSamples.ROTATION,
+            TokenSamples.USES,
             new SetClosed(true),
             Fixtures.register(spec("payments/i-3").toBuilder()
                     .checks(List.of(Fixtures.probed("ready", CheckStatus.PASSING, Fixtures.probe("/"), 5)))

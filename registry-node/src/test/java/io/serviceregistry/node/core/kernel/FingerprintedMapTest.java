@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.core.common.Fingerprint;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pcollections.TreePMap;
 
@@ -19,19 +18,6 @@ class FingerprintedMapTest {
 
     private final FingerprintedMap<Integer, Row> bulk = filled();
     private final FingerprintedMap<Integer, Row> single = filled();
-
-    @ParameterizedTest
-    @CsvSource({"0, 199", "90, 110", "5, 150", "50, 195", "7, 7"})
-    void removingARangeEqualsRemovingEachKey(int first, int last) {
-        assertThat(bulk.find(first)).isNotNull();
-
-        bulk.removeRange(first, last);
-        IntStream.rangeClosed(first, last).forEach(single::remove);
-
-        assertThat(bulk.find(first)).isNull();
-        assertThat(bulk.map()).isEqualTo(single.map());
-        assertThat(bulk.sum()).isEqualTo(single.sum());
-    }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 150, 500})

@@ -11,6 +11,8 @@ import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.kernel.CompletedRequest;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class BackupRestorerTest {
     private static final RequestId REQUEST = new RequestId("client-1", 7, 7, 1_000);
 
-    private final StateMachineDriver old = StateMachineDriver.started();
+    private final StateMachineDriver old = StateMachineDriver.startedAt(FeatureLevel.FIRST);
 
     @Test
     void restoredStatesAreValidAndDeterministic() {
@@ -62,7 +64,9 @@ class BackupRestorerTest {
                         .filter(entry -> entry.sessionId() == 0)
                         .toList());
         assertThat(restored.overrides().keySet()).isEqualTo(backup.overrides().keySet());
-        assertThat(restored.requests().keySet()).isEqualTo(backup.requests().keySet());
+        assertThat(restored.requests())
+                .map(CompletedRequest::key)
+                .isEqualTo(backup.requests().stream().map(CompletedRequest::key).toList());
         backup.services()
                 .forEach((key, service) -> service.instances().forEach((id, before) -> {
                     Instance after = Objects.requireNonNull(

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class BootstrapIdTest {
     private static final long ID = 1_800_000_000_000_123L;
 
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
 
     @Test
     void leaseIdsStartAtTheBootstrapIdAndEarlierLeasesRemain() {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class ConditionalRegistrationTest {
     private static final String INSTANCE = "payments/i-1";
 
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
 
     @Test
     void onlyTheFirstOfTwoWritersThatReadTheSameRevisionSucceeds() {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how the cluster's feature level is raised and persisted. */
 class FeatureLevelTest {
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
 
     @Test
     void startsAtTheFirstLevel() {

@@ -14,6 +14,7 @@ import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.state.RegistryState.ApplyResult;
@@ -28,7 +29,7 @@ class IdempotencyTest {
     private static final String INSTANCE = "payments/i-3";
     private static final long WINDOW = ClusterSettings.DEFAULT.requestWindowMillis();
 
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
 
     @Nested
     class ARetriedRequest {
@@ -156,7 +157,9 @@ class IdempotencyTest {
             registry.advance(WINDOW - 1);
             registry.request(request("client", 2), register(INSTANCE));
             registry.advance(WINDOW + 1);
-            assertThat(registry.image().requests()).containsOnlyKeys(new CompletedRequest.Key("client", 2));
+            assertThat(registry.image().requests())
+                    .map(CompletedRequest::key)
+                    .containsExactly(new CompletedRequest.Key("client", 2));
         }
 
         @Test
@@ -260,7 +263,7 @@ class IdempotencyTest {
 
     @Nested
     class AFullTable {
-        private final StateMachineDriver small = StateMachineDriver.started(settings(600_000, 4));
+        private final StateMachineDriver small = StateMachineDriver.startedAt(FeatureLevel.FIRST, settings(600_000, 4));
 
         @Test
         void rejectsNewRequestsButStillDeduplicatesRetries() {

@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.cluster.AdoptSettings;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,8 @@ class InstanceLimitsTest {
     private static final ClusterSettings TWO_PER_SERVICE_THREE_IN_ALL =
             new ClusterSettings(5_000, 600_000, 1_000, 2, 3, 50, 5, 600_000);
 
-    private final StateMachineDriver registry = StateMachineDriver.started(TWO_PER_SERVICE_THREE_IN_ALL);
+    private final StateMachineDriver registry =
+            StateMachineDriver.startedAt(FeatureLevel.FIRST, TWO_PER_SERVICE_THREE_IN_ALL);
 
     @Test
     void limitsTheInstancesPerService() {

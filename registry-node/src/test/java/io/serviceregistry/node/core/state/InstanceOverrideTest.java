@@ -17,6 +17,7 @@ import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import org.junit.jupiter.api.Nested;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class InstanceOverrideTest {
     private static final String INSTANCE = "payments/i-3";
 
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
     private final LeaseExpiryCandidate lease = registry.register(INSTANCE);
 
     @Test
@@ -114,8 +115,8 @@ class InstanceOverrideTest {
 
     @Test
     void isRejectedAtTheLimit() {
-        StateMachineDriver small =
-                StateMachineDriver.started(new ClusterSettings(0, 600_000, 100, 10, 2, 50, 5, 600_000));
+        StateMachineDriver small = StateMachineDriver.startedAt(
+                FeatureLevel.FIRST, new ClusterSettings(0, 600_000, 100, 10, 2, 50, 5, 600_000));
         small.apply(override("a/1", DeclaredInstanceStatus.DOWN));
         small.apply(override("a/2", DeclaredInstanceStatus.DOWN));
         assertThat(small.apply(override("a/3", DeclaredInstanceStatus.DOWN)))

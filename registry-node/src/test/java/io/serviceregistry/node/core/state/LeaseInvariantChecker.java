@@ -2,6 +2,7 @@ package io.serviceregistry.node.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.EndpointAddresses;
 import io.serviceregistry.node.core.catalog.Instance;
@@ -52,11 +53,10 @@ final class LeaseInvariantChecker {
         }
     }
 
-    /** Asserts that a session ends only if it is closed, or if a whole TTL has passed since its last renewal. */
+    /** Asserts that a session ends only if it is closed or deleted, or if a whole TTL has passed since its last renewal. */
     private void observeSessions(Command command, StateImage after) {
         sessions.forEach((id, session) -> {
-            if (!after.locks().sessions().containsKey(id)
-                    && !(command instanceof CloseSession close && close.sessionId() == id)) {
+            if (!after.locks().sessions().containsKey(id) && !ends(command, session)) {
                 assertThat(command).isInstanceOf(ExpireLeases.class);
                 assertThat(session.spec().ttlMillis())
                         .as("TTL of %s", session)
@@ -66,6 +66,15 @@ final class LeaseInvariantChecker {
         });
         sessions = after.locks().sessions();
         sessions.keySet().forEach(id -> renewedAt.putIfAbsent(id, after.timeMillis()));
+    }
+
+    /** A deletion needs force to end a session that is being renewed. */
+    private static boolean ends(Command command, LockSession session) {
+        return command instanceof DeleteNamespace delete
+                ? delete.namespace().equals(session.spec().name().namespace())
+                        && !session.revoked()
+                        && (delete.force() || session.spec().ttlMillis() == 0)
+                : command instanceof CloseSession close && close.sessionId() == session.id();
     }
 
     private void observe(long leaseId, CommandOutcome.Renewed outcome, long nowMillis) {
@@ -89,7 +98,8 @@ final class LeaseInvariantChecker {
         InstanceView before = change.before();
         if (command instanceof RegisterInstance register
                 && register.spec().key().equals(change.key())
-                && current != null) {
+                && current != null
+                && change.reason() != ChangeReason.UPDATED) {
             long leaseId = current.instance().leaseId();
             assertThat(renewedAt.containsKey(leaseId))
                     .as("%s was granted before", leaseId)

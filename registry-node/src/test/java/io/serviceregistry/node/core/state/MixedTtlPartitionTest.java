@@ -19,7 +19,7 @@ class MixedTtlPartitionTest {
     private static final long SHORT_TTL = 15_000;
     private static final long LONG_TTL = 180_000;
 
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
     private final LeaseExpiryCandidate[] orders = registerIn("zone-a", "orders", 3, SHORT_TTL);
     private final LeaseExpiryCandidate[] payments = registerIn("zone-a", "payments", 5, SHORT_TTL);
     private final LeaseExpiryCandidate[] users = registerIn("zone-a", "users", 2, SHORT_TTL);

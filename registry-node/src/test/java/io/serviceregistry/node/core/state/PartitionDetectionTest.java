@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class PartitionDetectionTest {
     private static final long MAX_PRESERVATION = ClusterSettings.DEFAULT.maxPreservationMillis();
 
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
 
     /** The leases that keep being renewed as time advances. */
     private final List<LeaseExpiryCandidate> renewing = new ArrayList<>();
@@ -198,7 +198,8 @@ class PartitionDetectionTest {
 
         @Test
         void preservesNothingIfSelfPreservationIsDisabled() {
-            StateMachineDriver disabled = StateMachineDriver.started(
+            StateMachineDriver disabled = StateMachineDriver.startedAt(
+                    FeatureLevel.FIRST,
                     new ClusterSettings(5_000, 600_000, 1_000, 100, 1_000, 100, 1, MAX_PRESERVATION));
             disabled.apply(new RaiseFeatureLevel(disabled.term(), FeatureLevel.PARTITION_DETECTION));
             disabled.registerMany("payments", 9, TTL_MILLIS, 0);
@@ -279,7 +280,7 @@ class PartitionDetectionTest {
 
     @Nested
     class WhenTheLevelRises {
-        private final StateMachineDriver older = StateMachineDriver.started();
+        private final StateMachineDriver older = StateMachineDriver.startedAt(FeatureLevel.FIRST);
 
         @Test
         void earlierSelfPreservationKeepsItsEndCondition() {

@@ -26,8 +26,8 @@ class PreservationEvidenceTest {
     private static final long LONG_TTL = 60_000;
     private static final long MAX_PRESERVATION = 120_000;
 
-    private final StateMachineDriver registry =
-            StateMachineDriver.started(new ClusterSettings(5_000, 600_000, 1_000, 100, 1_000, 50, 5, MAX_PRESERVATION));
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(
+            FeatureLevel.FIRST, new ClusterSettings(5_000, 600_000, 1_000, 100, 1_000, 50, 5, MAX_PRESERVATION));
     private final List<LeaseExpiryCandidate> renewing = new ArrayList<>();
     private final List<LeaseExpiryCandidate> orders = start("orders", 2, TTL_MILLIS);
     private final List<LeaseExpiryCandidate> users = start("users", 2, TTL_MILLIS);

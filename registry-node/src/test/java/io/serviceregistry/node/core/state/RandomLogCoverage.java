@@ -91,6 +91,8 @@ final class RandomLogCoverage {
                 RejectionReason.TOO_MANY_LOCKS,
                 // Needs the newest feature level. GroupOverrideTest covers it.
                 RejectionReason.LAST_HEALTHY_INSTANCE,
+                // NamespaceDeletionTest covers it.
+                RejectionReason.NAMESPACE_NOT_FOUND,
                 // FederationDomainTest reaches this limit.
                 RejectionReason.TOO_MANY_REMOTES));
         if (!alwaysWithRemotes) {

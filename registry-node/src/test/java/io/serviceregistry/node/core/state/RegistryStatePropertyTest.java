@@ -9,6 +9,7 @@ import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
+import io.serviceregistry.node.core.kv.KeyChangeIndex;
 import io.serviceregistry.node.core.state.RegistryState.ApplyResult;
 import io.serviceregistry.node.testkit.ChangeSetReplay;
 import io.serviceregistry.node.testkit.RandomLog;
@@ -16,9 +17,9 @@ import io.serviceregistry.node.testkit.RandomLog.LogEntry;
 import io.serviceregistry.node.testkit.SeededProperty;
 import io.serviceregistry.node.testkit.StateInvariants;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Map;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,7 @@ class RegistryStatePropertyTest {
 
     /** The handlers' references to tables, which need not be compared a second time. */
     private static final String HANDLER_TABLES =
-            "catalog\\.(collector|expiry|\\w+Commands)\\.(catalog|overrides|preservation|leases|changes|expiry)";
+            "catalog\\.(collector|expiry|exclusiveTags|\\w+Commands)\\.(catalog|overrides|preservation|leases|changes|expiry)";
 
     @Test
     void replayEqualsSnapshotAtEveryPrefix() {
@@ -79,6 +80,7 @@ class RegistryStatePropertyTest {
                 if (i % 40 == 0) {
                     assertThat(new RegistryState(live.image()))
                             .usingRecursiveComparison()
+                            .withEqualsForType((one, other) -> one.image().equals(other.image()), KeyChangeIndex.class)
                             .ignoringFields("kernel") // the position within the entry, and references to the domains
                             .ignoringFields(
                                     "leases.owners",
@@ -94,6 +96,10 @@ class RegistryStatePropertyTest {
                                     "keys.topics",
                                     "keys.bootstrapId")
                             .ignoringFields("keys.tombstones.onEvicted", "keys.prefixTombstones.onEvicted")
+                            // the session that was used last, and lower bounds of the times of cleanups
+                            .ignoringFields("requests.open", "requests.openId", "requests.checks")
+                            // the caller of the last command
+                            .ignoringFieldsMatchingRegexes(".*context\\.author")
                             .ignoringFieldsMatchingRegexes(HANDLER_TABLES, LOOKUP_CACHES, LOADED_ON_DEMAND)
                             .isEqualTo(live);
                 }
@@ -167,7 +173,7 @@ class RegistryStatePropertyTest {
         check(seed -> {
             RandomLog log = new RandomLog(seed);
             RegistryState state = empty();
-            SortedMap<CompletedRequest.Key, CommandResult> first = new TreeMap<>();
+            Map<CompletedRequest.Key, CommandResult> first = new HashMap<>();
             for (int i = 0; i < ENTRIES; i++) {
                 LogEntry entry = log.next(state.image());
                 List<ApplyResult> applied = apply(state, entry);

@@ -3,6 +3,7 @@ package io.serviceregistry.node.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.command.LogEntryHeader;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests registry time, the replicated clock that log entries advance. */
 class RegistryTimeTest {
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
     private final long start = registry.timeMillis();
 
     @Test

@@ -18,6 +18,7 @@ import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.state.RegistryState.ApplyResult;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the revision counter, and the log position in a command's result. */
 class RevisionTest {
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
 
     @Test
     void incrementsForEachCommandThatChangesTheCatalog() {

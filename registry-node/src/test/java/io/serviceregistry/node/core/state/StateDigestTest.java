@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.access.Grant;
+import io.serviceregistry.node.core.access.TokenSecret;
 import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
@@ -76,6 +77,7 @@ class StateDigestTest {
     private static final List<CommandOutcome> OUTCOMES = List.of(
             new CommandOutcome.Registered(7),
             new CommandOutcome.Updated(7),
+            new CommandOutcome.Updated(7, true),
             new CommandOutcome.Done(),
             new CommandOutcome.Rejected(RejectionReason.LEASE_REPLACED, 7),
             new CommandOutcome.Renewed(List.of(1L), List.of(2L), List.of(3L)));
@@ -104,8 +106,7 @@ class StateDigestTest {
 
     @Test
     void coversEveryOutcomeType() {
-        assertThat(OUTCOMES)
-                .extracting(Object::getClass)
+        assertThat(OUTCOMES.stream().<Class<?>>map(Object::getClass).distinct())
                 .containsExactlyInAnyOrderElementsOf(
                         Arrays.<Class<?>>asList(CommandOutcome.class.getPermittedSubclasses()));
     }
@@ -135,11 +136,11 @@ class StateDigestTest {
                         ChangeReason.REGISTERED)
                 .expired(new RevisionAndTime(4, 5));
         instance = instance.weighted(instance.spec(), 5).withWarmup(3, 60_000);
-        TreePMap<CompletedRequest.Key, CompletedRequest> requests = TreePMap.empty();
+        TreePMap<Long, CompletedRequest> requests = TreePMap.empty();
         for (CommandOutcome outcome : OUTCOMES) {
             CompletedRequest.Key request = new CompletedRequest.Key("client", requests.size());
             requests = requests.plus(
-                    request,
+                    request.sequence(),
                     new CompletedRequest(request, 99, new CommandResult(new CommandPosition(1, 2, 3, 4), outcome)));
         }
         return new StateImage(
@@ -154,8 +155,7 @@ class StateDigestTest {
                 TrafficSamples.WEIGHTS,
                 table(1L, new RecentLeaseExpiry(1, service, 30_000, false, "zone-a")),
                 table(service, new SelfPreservationPeriod(service, 40_000, 3, new DetectedPartition("zone-a", 15_000))),
-                table("client", new DeduplicationSession("client", 1, 600_000)),
-                requests,
+                table("client", new DeduplicationSession("client", 1, 600_000, requests)),
                 new DigestComparison(
                         7, List.of(new NodeDigestStatus("n1", 8L, 7, 5), new NodeDigestStatus("n2", 9L, 5, 7))),
                 new AccessPolicy(
@@ -168,7 +168,9 @@ class StateDigestTest {
                                         List.of(AuthFixtures.rule(AccessVerb.DISCOVER, "payments")),
                                         "why",
                                         9_000,
-                                        "hash"))),
+                                        List.of(
+                                                new TokenSecret("hash", 5, 6, 0),
+                                                new TokenSecret("older", 3, 4, 8_000))))),
                 table(
                         1L,
                         new ChangeHistoryRecord(
@@ -181,7 +183,7 @@ class StateDigestTest {
                                 "jwt:ana",
                                 "10.0.0.9",
                                 "weight 1 to 2",
-                                new InstanceTrace("eu-1c", "http://a", true, true, 15_000))),
+                                new InstanceTrace("eu-1c", "http://a", true, true, 15_000, false))),
                 RecoverySamples.withFence(LockAndKeySamples.locks()),
                 LockAndKeySamples.keys(),
                 RemoteSamples.image().withAdopted(RecoverySamples.ADOPTED),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.state.StateImage;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class ServiceViewTest {
     private static final ServiceKey SERVICE = Fixtures.service("payments");
 
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
     private LeaseExpiryCandidate lease = new LeaseExpiryCandidate(0, 0);
 
     @BeforeEach

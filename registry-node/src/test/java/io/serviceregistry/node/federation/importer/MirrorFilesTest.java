@@ -47,6 +47,18 @@ class MirrorFilesTest {
     }
 
     @Test
+    void restoresTheLargestInstance() {
+        NodeRun before = saved();
+        before.local.load(position(1, 6), "other", List.of(instance(Fixtures.largest("orders"))));
+        before.stop();
+
+        assertThat(MirrorFixture.encoded(new NodeRun().local.current().view()))
+                .hasSize(1)
+                .allMatch(instance -> instance.getSerializedSize() > 64 << 10)
+                .isEqualTo(MirrorFixture.encoded(before.local.current().view()));
+    }
+
+    @Test
     void retentionContinuesAfterARestart() {
         NodeRun before = saved();
         before.local.load(position(2, 1), "token", List.of());

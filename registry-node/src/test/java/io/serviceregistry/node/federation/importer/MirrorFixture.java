@@ -1,5 +1,6 @@
 package io.serviceregistry.node.federation.importer;
 
+import io.serviceregistry.node.api.message.InstanceProtoMapper;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.RevisionAndTime;
@@ -11,7 +12,6 @@ import io.serviceregistry.node.mirror.MirrorView;
 import io.serviceregistry.node.mirror.MirrorWriter;
 import io.serviceregistry.node.mirror.NamespaceMirror;
 import io.serviceregistry.node.mirror.RemotePosition;
-import io.serviceregistry.node.protocol.grpc.service.InstanceProtoMapper;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.watch.WatchEvent;
@@ -105,9 +105,9 @@ final class MirrorFixture {
                 .build();
     }
 
-    /** Returns a bookmark as an earlier release sends it. */
+    /** Returns a bookmark after which every skipped revision may have had changes. */
     static WatchResponse bookmark(RemotePosition position) {
-        return bookmark(0, position);
+        return bookmark(position.revision(), position);
     }
 
     static WatchResponse bookmark(long fromRevision, RemotePosition position) {

@@ -5,6 +5,7 @@ import static io.serviceregistry.node.federation.importer.MirrorFixture.encoded;
 import static io.serviceregistry.node.federation.importer.MirrorFixture.position;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.api.message.InstanceProtoMapper;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceChange;
@@ -14,13 +15,10 @@ import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeSubscriber;
 import io.serviceregistry.node.feed.CoalescedRevisions;
-import io.serviceregistry.node.protocol.grpc.service.InstanceProtoMapper;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.SeededProperty;
 import io.serviceregistry.node.testkit.StateMachineDriver;
@@ -86,7 +84,6 @@ class MirrorPropertyTest {
         private final Map<Long, List<Instance>> resumable = new TreeMap<>();
 
         private WatchSubscription watch;
-        private boolean earlierRelease;
         private long fedRevision;
         private long mirrorRevision;
 
@@ -96,7 +93,6 @@ class MirrorPropertyTest {
         }
 
         void run() {
-            remote.apply(new RaiseFeatureLevel(remote.term(), FeatureLevel.NEWEST));
             history.put(remote.revision(), remoteView());
             local.mirror.feed().subscribe(this, Runnable::run);
             connect();
@@ -191,7 +187,6 @@ class MirrorPropertyTest {
             }
             runTasks();
             wire.clear();
-            earlierRelease = random.nextInt(3) == 0;
             WatchRequest request = local.applier.start(position(1, remote.revision()), "token");
             Optional<WatchStartPoint.Resume> resume = Optional.of(request)
                     .filter(WatchRequest::hasResume)
@@ -245,7 +240,7 @@ class MirrorPropertyTest {
                 List<CoalescedRevisions> ranges = set.events(CoalescedRevisions.class);
                 advanceFeedTo(
                         ranges.isEmpty() ? set.revision() - 1 : ranges.get(0).fromRevision());
-                if (set.changes().isEmpty() && !earlierRelease && fedRevision > 0) {
+                if (set.changes().isEmpty() && fedRevision > 0) {
                     assertThat(LongStream.range(fedRevision, set.revision()))
                             .as("a range without changes causes no needless snapshots")
                             .anyMatch(at -> !encoded(history.get(at)).equals(fedInstances()));
@@ -296,8 +291,7 @@ class MirrorPropertyTest {
             } else if (message instanceof WatchMessage.Synced synced) {
                 wire.add(MirrorFixture.synced(position(1, synced.view().image().revision())));
             } else if (message instanceof WatchMessage.Bookmark bookmark) {
-                wire.add(MirrorFixture.bookmark(
-                        earlierRelease ? 0 : bookmark.fromRevision(), position(1, bookmark.revision())));
+                wire.add(MirrorFixture.bookmark(bookmark.fromRevision(), position(1, bookmark.revision())));
             } else if (message instanceof WatchMessage.Changes changes) {
                 count("continues", changes.continues());
                 wire.add(MirrorFixture.changes(changes));

@@ -3,11 +3,11 @@ package io.serviceregistry.node.federation.importer;
 import static io.serviceregistry.node.federation.importer.MirrorFixture.NAMESPACE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.api.message.InstanceProtoMapper;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceView;
-import io.serviceregistry.node.protocol.grpc.service.InstanceProtoMapper;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.proto.v1.Instance;
 import java.util.List;

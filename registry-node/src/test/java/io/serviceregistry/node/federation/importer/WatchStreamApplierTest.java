@@ -115,6 +115,21 @@ class WatchStreamApplierTest {
     }
 
     @Test
+    void aRetainedInstanceLosesItsExclusiveTag() {
+        local.load(position(1, 50), "token", List.of(holder("orders/a")));
+
+        local.load(position(2, 1), "token", List.of(holder("orders/b")));
+
+        assertThat(local.current().view().instancesOf(Fixtures.service("orders")))
+                .extracting(view -> view.instance().spec().heldTags())
+                .containsExactly(List.of(), List.of("primary"));
+    }
+
+    private static InstanceView holder(String path) {
+        return instance(Fixtures.claiming(path, "primary").withAssignedTags(claim -> true, tag -> false));
+    }
+
+    @Test
     void aSecondSnapshotNeitherEndsNorExtendsTheRetention() {
         local.load(position(1, 50), "token", List.of(instance("a")));
         local.load(position(2, 1), "token", List.of());

@@ -40,6 +40,7 @@ class ProxyHeaderTest {
                 Arguments.of("2001:db8:0:0:0:0:0:1", "PROXY TCP6 2001:db8::1 2001:db8::2 40000 443\r\n"),
                 Arguments.of("192.0.2.1", "PROXY TCP6 ::ffff:192.0.2.1 ::ffff:192.0.2.100 40000 443\r\n"),
                 Arguments.of(BALANCER, "PROXY TCP4 127.0.0.1 127.0.0.1 40000 443\r\n"),
+                Arguments.of("192.0.2.0", "PROXY TCP4 192.0.2.0 0.0.0.0 0 0\r\n"),
                 Arguments.of(BALANCER, "PROXY UNKNOWN\r\n"),
                 Arguments.of("192.0.2.1", version2("2111", IPV4)),
                 Arguments.of("192.0.2.1", version2("2111", IPV4 + "03000400000000" + "ea0003010203" + "0400020000")),
@@ -55,6 +56,7 @@ class ProxyHeaderTest {
         return Stream.of(
                 "PROXY TCP4 example.org 192.0.2.100 40000 443\r\n",
                 "PROXY TCP4\r\nPROXY TCP4 192.0.2.1 192.0.2.100 40000 443\r\n",
+                "PROXY TCP4 0 0 0 0\r\n",
                 "PROXY " + "x".repeat(200),
                 version2("2111", "c000"),
                 version2("3111", IPV4),

@@ -91,26 +91,33 @@ class NodeTlsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void readsKeyAndChainFromOneFileInAnyEditorEncoding(String charset) throws Exception {
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "ISO-8859-1"})
+    void aFileInAnotherEncodingIsRejected(Charset charset) throws Exception {
+        Files.writeString(
+                files.ca(), "friendlyName: Müller\n" + authority.root().getCertificatePEM(), charset);
+
+        assertRejected("tls.ca: " + files.ca(), "line 1 is not UTF-8");
+    }
+
+    @Test
+    void readsKeyAndChainFromOneFileOfAWindowsEditor() throws Exception {
         X509Bundle own = authority.intermediate().node("test", "n1");
         String text = ("\uFEFFBag Attributes: Müller\n" + own.getPrivateKeyPEM() + "\n# chain\n"
                         + own.getCertificatePathPEM())
                 .replace("\n", " \r\n  ");
-        Files.writeString(files.cert(), text, Charset.forName(charset));
-        Files.writeString(files.key(), text, Charset.forName(charset));
+        Files.writeString(files.cert(), text);
+        Files.writeString(files.key(), text);
 
         assertThat(open().status().expiresAtMillis()).isPositive();
     }
 
     @Test
-    void latin1CommentsEscapedLineBreaksAndAReversedChainAreRead() throws Exception {
+    void commentsEscapedLineBreaksAndAReversedChainAreRead() throws Exception {
         TestCertificateAuthority intermediate = authority.intermediate();
         X509Bundle own = intermediate.node("test", "n1");
         Files.writeString(
                 files.cert(),
-                "friendlyName: M\u00fcller\n" + intermediate.root().getCertificatePEM() + own.getCertificatePEM(),
-                Charset.forName("ISO-8859-1"));
+                "friendlyName: M\u00fcller\n" + intermediate.root().getCertificatePEM() + own.getCertificatePEM());
         Files.writeString(
                 files.key(), own.getPrivateKeyPEM().replace("\r", "\\r").replace("\n", "\\n"));
 

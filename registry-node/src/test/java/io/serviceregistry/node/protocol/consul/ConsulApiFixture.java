@@ -12,7 +12,6 @@ import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
@@ -47,8 +46,13 @@ public final class ConsulApiFixture implements AutoCloseable {
         this(Optional.empty());
     }
 
+    /** Creates an API at a feature level. */
+    public ConsulApiFixture(int featureLevel) throws Exception {
+        this("bridge: ''", true, featureLevel);
+    }
+
     ConsulApiFixture(Optional<String> bridge) throws Exception {
-        this(bridge, false);
+        this(bridge, bridge.isEmpty());
     }
 
     /** Creates an API that serves the registry's own keys and sessions if {@code kvEnabled} is true. */
@@ -58,7 +62,12 @@ public final class ConsulApiFixture implements AutoCloseable {
 
     /** Creates an API with further keys of the section {@code consul}. */
     ConsulApiFixture(String settings, boolean kvEnabled) throws Exception {
+        this(settings, kvEnabled, FeatureLevel.NEWEST);
+    }
+
+    private ConsulApiFixture(String settings, boolean kvEnabled, int featureLevel) throws Exception {
         node = GrpcApiFixture.open(kvEnabled);
+        node.log.startOverAt(featureLevel);
         api = new ConsulApiServer(
                 NodeConfigs.with("consul: {enabled: true, " + settings + '}').consul(),
                 MAX_WAITING,
@@ -69,7 +78,6 @@ public final class ConsulApiFixture implements AutoCloseable {
             new MemoryLimitedRequests(node.admission, ForkJoinPool.commonPool()).addTo(server);
             api.routes().addTo(server);
         });
-        node.applyAsOperator(new RaiseFeatureLevel(1, FeatureLevel.PROBES));
         api.start();
     }
 

@@ -15,7 +15,6 @@ import io.serviceregistry.node.testkit.RequestScope;
 import io.serviceregistry.node.testkit.RequiredPermission;
 import io.serviceregistry.node.testkit.TeamData;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
@@ -44,13 +43,13 @@ class ConsulAuthorizationTest {
     void eachOperationRequiresItsPermission() throws Exception {
         agent.node.applyAsOperator(RequiredPermission.grants().toArray(Command[]::new));
         ConsulPermissionTable.verifyAllOperations(
-                false,
                 (token, method, path, body) -> agent.send(method + ' ' + path + ' ' + body, "X-Consul-Token", token));
     }
 
     @Test
     void everyOperationIsInTheTable() {
-        List<ConsulOperation> operations = ((ConsulRoutes) agent.api.routes()).operations();
+        List<ConsulOperation> operations =
+                ((ConsulRoutes) agent.api.routes()).namespaces().configured().operations();
 
         assertThat(ConsulPermissionTable.rows().stream()
                         .map(row -> row.request().split("[ ?]", 3))
@@ -63,8 +62,7 @@ class ConsulAuthorizationTest {
 
     @TestFactory
     Stream<DynamicTest> eachOperationLimitsATokenToItsService() throws Exception {
-        agent.close();
-        agent = new ConsulApiFixture(Optional.empty(), true);
+
         TeamData data = new TeamData(agent.node, team -> {
             String[] root = tokenHeader("root");
             agent.register(team.expand("'Name':'$service','Check':{'TTL':'1h','Status':'passing'}"), root);
@@ -131,7 +129,8 @@ class ConsulAuthorizationTest {
             assertThat(agent.send(line, tokenHeader("web"))).startsWith("403");
         }
         assertThat(agent.send("PUT agent/service/deregister/secret", tokenHeader("web")))
-                .isEqualTo(agent.send("PUT agent/service/deregister/unknown", tokenHeader("web")));
+                .isEqualTo(agent.send("PUT agent/service/deregister/unknown", tokenHeader("web"))
+                        .replace("unknown", "secret"));
         agent.register("'Name':'web','ID':'secret'", tokenHeader("web"));
         agent.put("agent/service/deregister/secret", tokenHeader("web"));
         assertThat(agent.instances("secret")).hasSize(1);

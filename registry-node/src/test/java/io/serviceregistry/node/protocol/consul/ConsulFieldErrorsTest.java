@@ -25,7 +25,7 @@ class ConsulFieldErrorsTest {
         AGENT {'Name':'a','Meta':{<64:'k#':'v',>'k':'v'}}     | Invalid Meta: 65 of them (expected: at most 64)
         AGENT {'Name':'a','Meta':{'k':'\\ud800'}}             | Invalid Meta: malformed Unicode (expected:
         AGENT {'Name':'a','Tags':['\\ud800']}                 | Invalid Tags: malformed Unicode
-        AGENT {'Name':'a','TaggedAddresses':{'\\ud800':{}}}   | body: line 1, column 39: half a surrogate pair in a field name
+        AGENT {'Name':'a','TaggedAddresses':{'\\ud800':{}}}   | body: line 1, column 39: Broken surrogate pair in field name
         AGENT {'Name':'a','Kind':'connect-proxy'}             | Connect is not supported by this registry: remove Kind
         CHECK 'TTL':'soon'}}                                  | Invalid TTL: 'soon' (expected: a duration
         CHECK 'TTL':'1s','Notes':'\\ud800'}}                  | Invalid Notes: malformed Unicode

@@ -6,13 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.serviceregistry.node.api.validation.LockAndKeyValidator;
 import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
+import io.serviceregistry.node.core.kv.ByteValue;
+import io.serviceregistry.node.core.kv.KeyOperation;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.testkit.AuthFixtures;
-import io.serviceregistry.node.testkit.LogCapture;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
@@ -24,6 +26,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the KV, session and event endpoints with and without a bridge. A mock HTTP server acts as the bridged Consul. */
 class ConsulKvApiTest {
@@ -54,23 +58,31 @@ class ConsulKvApiTest {
     }
 
     @Test
-    void withoutABridgeReadsFindNothingAsInAnEmptyConsulAndAreLogged() throws Exception {
-        agent = new ConsulApiFixture();
-        try (LogCapture log = new LogCapture(ConsulApiServer.class.getName())) {
-            for (String path : List.of("kv/config/app/?recurse", "kv/config/app/?keys", "kv/a?raw", "kv/?recurse")) {
-                assertThat(agent.send("GET " + path)).as(path).isEqualTo("404 ");
-                assertThat(agent.index(path)).isEqualTo(1);
-            }
-            for (String path : List.of("kv/?keys", "event/list?name=a", "session/list", "session/info/a")) {
-                assertThat(agent.send("GET " + path)).as(path).isEqualTo("200 []");
-                assertThat(agent.index(path)).isEqualTo(1);
-            }
-            assertThat(log.lines)
-                    .filteredOn(line -> line.contains("config/app/"))
-                    .singleElement()
-                    .asString()
-                    .contains("from 127.0.0.1", "kv.enabled", "consul.bridge");
+    void aDisabledStoreReportsNoKeyAsAbsent() throws Exception {
+        agent = new ConsulApiFixture(Optional.empty(), false);
+        for (String line : List.of(
+                "GET kv/a",
+                "GET kv/?recurse",
+                "GET kv/?keys",
+                "GET event/list",
+                "PUT kv/a 1",
+                "PUT txn [{'KV':{'Verb':'get','Key':'a'}}]")) {
+            assertThat(agent.send(line)).as(line).startsWith("400").contains("kv.enabled");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kv/app/a, 500", "kv/app/?recurse, 500", "kv/app/a?index=7, 500", "kv/app/, 404", "kv/other/?keys, 404"
+    })
+    void aKeyOfTheRegistryIsNotReportedAsAbsentBecauseConsulLacksIt(String path, int status) throws Exception {
+        bridge();
+        agent.node.applyAsOperator(LockAndKeyValidator.transaction(
+                "default", List.of(new KeyOperation(KeyOperation.Type.SET, "app/a", ByteValue.EMPTY, 0, 0))));
+
+        var response = agent.sendAsync("GET " + path);
+        respond(next(), 404, "");
+
+        assertThat(response.join().statusCode()).isEqualTo(status);
     }
 
     @Test

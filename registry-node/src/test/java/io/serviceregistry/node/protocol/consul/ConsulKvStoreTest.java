@@ -11,6 +11,7 @@ import io.serviceregistry.node.core.kv.KeyTransaction;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.protocol.http.AwkwardKeys;
+import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import java.net.InetAddress;
@@ -118,6 +119,23 @@ class ConsulKvStoreTest {
     void aWriteOverTheRateLimitGets429() {
         agent.node.log.failWith(new NotProposedException(NotProposedException.Reason.KEY_WRITE_RATE_LIMIT));
         assertThat(agent.send("PUT kv/a v")).startsWith("429 key writes exceed kv.max-writes-per-second");
+    }
+
+    @Test
+    void onlyAWriteThatWasNotAppliedMayGoToAnotherNode() {
+        Map.<RuntimeException, Boolean>of(
+                        new NotProposedException(NotProposedException.Reason.NO_LEADER), true,
+                        new NotProposedException(NotProposedException.Reason.STOPPING), true,
+                        new IndeterminateOutcomeException("the leader did not respond"), false)
+                .forEach((failure, marked) -> {
+                    agent.node.log.failWith(failure);
+                    HttpResponse<String> response =
+                            agent.sendAsync("PUT kv/a v").join();
+                    assertThat(response.statusCode()).isEqualTo(500);
+                    assertThat(response.headers().map().containsKey("X-Registry-Not-Serving"))
+                            .as("%s", failure)
+                            .isEqualTo(marked);
+                });
     }
 
     @Test

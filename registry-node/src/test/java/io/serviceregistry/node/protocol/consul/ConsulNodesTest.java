@@ -132,6 +132,34 @@ class ConsulNodesTest {
     }
 
     @Test
+    void aNodeWithALiveAgentRejectsTheHeartbeatOfAnotherAgent() throws Exception {
+        String heartbeat =
+                "agent/heartbeat {'TTL':'1h','Address':'10.0.0.%1$d','ID':'00000000-0000-0000-0000-00000000000%1$d'}";
+        agent.put(HEARTBEAT, H1); // an agent without an id, as before its upgrade
+        agent.put(heartbeat.formatted(2), H1);
+        agent.register("'Name':'web'", H1);
+
+        assertThat(agent.send("PUT " + heartbeat.formatted(3), H1)).asString().contains("409", "10.0.0.2");
+        assertThat(agent.findValues("Address", "catalog/service/web")).containsExactly("10.0.0.2");
+
+        agent.put("agent/leave", H1);
+        agent.put(heartbeat.formatted(3), H1);
+    }
+
+    @Test
+    void aCatalogRegistrationLeavesTheNodeToItsAgent() throws Exception {
+        String heartbeat = "agent/heartbeat {'TTL':'1h','ID':'00000000-0000-0000-0000-00000000000%d'}";
+        agent.put(heartbeat.formatted(1), H1);
+
+        for (String id : List.of("00000000-0000-0000-0000-000000000002", "")) {
+            agent.put("catalog/register {'Node':'h1','Address':'10.0.0.1','ID':'" + id + "'}");
+
+            assertThat(agent.send("PUT " + heartbeat.formatted(2), H1)).startsWith("409");
+            agent.put(heartbeat.formatted(1), H1);
+        }
+    }
+
+    @Test
     void theServicesOfAFailedAgentAreDownUntilItsNextHeartbeat() throws Exception {
         agent.register("'Name':'before'", H1);
         agent.put(HEARTBEAT, H1);

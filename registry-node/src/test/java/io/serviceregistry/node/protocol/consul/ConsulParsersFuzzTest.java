@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.internal.consul.ConsulFilterParser;
+import io.serviceregistry.internal.consul.ConsulFilterRegexes;
+import io.serviceregistry.internal.consul.ConsulProbe;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
-import io.serviceregistry.node.protocol.consul.model.ConsulFilterRegexes;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
-import io.serviceregistry.node.protocol.consul.model.ConsulProbeDefinition;
 import io.serviceregistry.node.protocol.consul.model.ConsulReadOptions;
 import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
 import io.serviceregistry.node.protocol.consul.model.FilterBudget;
@@ -140,8 +141,7 @@ class ConsulParsersFuzzTest {
         for (String target : List.of("localhost:1", "127.0.0.1:1", "[::1]:1", ":1")) {
             ConsulJsonObject check =
                     new ConsulJsonObject("check", ConsulApiFixture.json("{'TCP':'" + target + "','Interval':'1s'}"));
-            assertThat(ConsulProbeDefinition.read("tcp", check, NODE.address()).target())
-                    .isEqualTo("tcp://10.0.0.7:1");
+            assertThat(ConsulProbe.read("tcp", check, NODE.address()).target()).isEqualTo("tcp://10.0.0.7:1");
         }
     }
 
@@ -162,7 +162,7 @@ class ConsulParsersFuzzTest {
     }
 
     private static Predicate<JsonNode> parseFilter(String text) {
-        return ConsulFilterParser.parse(text, ConsulFilterParser.HEALTH_SELECTORS, budget(), bytes -> {});
+        return ConsulFilterParser.parse(List.of(text), ConsulFilterParser.HEALTH_SELECTORS, budget(), bytes -> {});
     }
 
     /** Returns a budget that does not run out. */

@@ -107,21 +107,16 @@ public final class ConsulPermissionTable {
     }
 
     /** Calls each operation without a token, with an invalid token, without the required permission, and with it. */
-    public static void verifyAllOperations(boolean kvEnabled, Client client) throws Exception {
+    public static void verifyAllOperations(Client client) throws Exception {
         for (Row row : rows()) {
             String[] request = (Team.own().expand(row.request()).replace('\'', '"') + ' ').split(" +", 3);
-            // Without the store, its endpoints are empty and require only a grant.
-            RequiredPermission permission =
-                    kvEnabled || !row.permission().name().matches("KV_.*|LOCK")
-                            ? row.permission()
-                            : RequiredPermission.ANY_GRANT;
-            for (Map.Entry<String, Verdict> caller : permission.verdicts().entrySet()) {
+            for (Map.Entry<String, Verdict> caller : row.permission().verdicts().entrySet()) {
                 boolean asOwner = request[1].startsWith("health/checks") && caller.getValue() == Verdict.DENIED;
                 assertThat(client.send(caller.getKey(), request[0], "/v1/" + request[1], request[2]))
                         .as("%s by %s", row.request(), caller.getKey())
                         .matches(
                                 caller.getValue() == Verdict.ALLOWED || asOwner
-                                        ? "(200|404) .*|400 .* without kv.enabled or consul.bridge"
+                                        ? "(200|404) .*"
                                         : "403 Permission denied.*");
             }
         }

@@ -158,9 +158,8 @@ class ConsulReadsTest {
         var all = List.of(
                 agent.sendAsync("GET health/service/web?index=" + index),
                 agent.sendAsync("GET catalog/services?index=" + namesIndex),
-                agent.sendAsync("GET health/service/nobody?index=" + namesIndex),
-                agent.sendAsync("GET kv/a?index=1"));
-        agent.awaitWaiting(4);
+                agent.sendAsync("GET health/service/nobody?index=" + namesIndex));
+        agent.awaitWaiting(3);
         agent.node.admission.stop();
         assertThat(all).allSatisfy(each -> assertThat(each.join().statusCode()).isEqualTo(500));
     }

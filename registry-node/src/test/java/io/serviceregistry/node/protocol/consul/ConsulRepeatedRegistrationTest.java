@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what happens if a client sends the same registration again. */
 class ConsulRepeatedRegistrationTest {
@@ -171,5 +173,40 @@ class ConsulRepeatedRegistrationTest {
 
     private Instance instance() {
         return agent.instances("web").get(0).instance();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "agent/check/register {'Name':'disk','ServiceID':'web','TTL':'10m','Status':'passing'}",
+                "agent/check/register {'Name':'disk','ServiceID':'web','TTL':'20s','Notes':'$n','Status':'passing'}",
+                "agent/check/register {'Name':'port','ServiceID':'web','TCP':'h:$n','Interval':'1h','Status':'passing'}",
+                "catalog/register {'Node':'127.0.0.1','Check':{'Name':'c','ServiceID':'web','Output':'$n','Status':'passing'}}",
+                SERVICE + "}",
+                SERVICE + ",'Tags':['$n']}"
+            })
+    void aRequestDoesNotRenewATtlCheckThatItDoesNotMention(String request) throws Exception {
+        agent.put(SERVICE + ",'Check':{'CheckID':'beat','TTL':'10s','Status':'passing'}}");
+
+        assertBeatExpiresDespite(request);
+    }
+
+    @Test
+    void aChangedNodeCheckDoesNotRenewAnotherOne() throws Exception {
+        agent.put("agent/check/register {'Name':'beat','TTL':'10s','Status':'passing'}");
+
+        assertBeatExpiresDespite("agent/check/register {'Name':'disk','TTL':'1h','Notes':'$n','Status':'passing'}");
+    }
+
+    private void assertBeatExpiresDespite(String request) throws Exception {
+        for (int round = 1; round <= 8; round++) {
+            agent.put(request.replace("$n", Integer.toString(round)));
+            agent.advanceAndExpire(Duration.ofSeconds(3));
+        }
+        assertThat(agent.findValues("CheckID", "health/state/critical")).containsExactly("beat");
+
+        agent.put(request.replace("$n", "9"));
+        agent.put("agent/check/pass/beat");
+        assertThat(agent.get("health/state/critical")).isEmpty();
     }
 }

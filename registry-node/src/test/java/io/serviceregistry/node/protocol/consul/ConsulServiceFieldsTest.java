@@ -102,4 +102,26 @@ class ConsulServiceFieldsTest {
         assertThat(api.send("GET /_node/other/v1/catalog/node/127.0.0.1")).isEqualTo("200 null");
         assertThat(api.send("GET /_node/other/v1/health/node/127.0.0.1")).isEqualTo("200 []");
     }
+
+    @Test
+    void theSocketPathIsReturnedAndCanBeFiltered() throws Exception {
+        api.register("'Name':'web','SocketPath':'/run/web.sock'");
+
+        assertThat(api.findValues("ServiceSocketPath", "catalog/service/web")).containsExactly("/run/web.sock");
+        assertThat(api.findValues("SocketPath", "agent/services?filter=SocketPath+contains+web"))
+                .containsExactly("/run/web.sock");
+    }
+
+    @Test
+    void aLocalServiceHasNoPeer() throws Exception {
+        api.register("'Name':'web'");
+
+        for (String selector : List.of("Service.PeerName", "Node.PeerName", "Checks.PeerName")) {
+            assertThat(api.serviceIds("health/service/web?filter=" + selector + "==%22%22"))
+                    .containsExactly("web");
+            assertThat(api.serviceIds("health/service/web?filter=" + selector + "==west"))
+                    .isEmpty();
+        }
+        assertThat(api.send("GET peerings")).isEqualTo("404 '/v1/peerings' is not supported by this registry");
+    }
 }

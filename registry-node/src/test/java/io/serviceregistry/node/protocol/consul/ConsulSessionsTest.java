@@ -183,7 +183,8 @@ class ConsulSessionsTest {
                 "session/create {'Node':'127.0.0.1'}")) {
             assertThat(agent.send("PUT " + request, db)).as(request).startsWith("403 Permission denied");
         }
-        agent.put("catalog/deregister {'Node':'127.0.0.1'}", db);
+        assertThat(agent.send("PUT catalog/deregister {'Node':'127.0.0.1'}", db))
+                .startsWith("404");
         assertThat(agent.node.log.views().current().image().locks().sessions()).hasSize(2);
     }
 

@@ -10,16 +10,15 @@ import org.junit.jupiter.api.Test;
 
 class ConsulTrafficRuleTest {
     @Test
-    void preservedInstancesAreCriticalWhileEnoughOthersAreAlive() throws Exception {
+    void preservedInstancesAreCriticalWhileAnotherIsAlive() throws Exception {
         try (ConsulApiFixture consul = new ConsulApiFixture()) {
             consul.node.log.change(registry -> registry.registerMany("web", 6, 30_000, 30_000));
             consul.advanceAndExpire(Duration.ofSeconds(30));
-            consul.add(ConsulApiFixture.nonConsulInstance("web", "x"));
-            assertChecks(consul, 0, 7);
+            assertChecks(consul, 0, 6);
             consul.add(ConsulApiFixture.nonConsulInstance("web", "y"));
-            assertChecks(consul, 6, 2);
+            assertChecks(consul, 6, 1);
             consul.node.applyAsOperator(Fixtures.deregister("web/y", 0));
-            assertChecks(consul, 0, 7);
+            assertChecks(consul, 0, 6);
         }
     }
 

@@ -6,8 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.catalog.Endpoint;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -23,9 +21,7 @@ class ConsulWholeCatalogTest {
     @AutoClose
     private final ConsulApiFixture agent = new ConsulApiFixture();
 
-    ConsulWholeCatalogTest() throws Exception {
-        agent.node.applyAsOperator(new RaiseFeatureLevel(1, FeatureLevel.NEWEST));
-    }
+    ConsulWholeCatalogTest() throws Exception {}
 
     @Test
     void theListOfNodesIsWokenOnlyByAChangeOfANode() {
@@ -83,8 +79,8 @@ class ConsulWholeCatalogTest {
             String id = "s" + random.nextInt(3);
             String status = List.of("passing", "warning", "critical").get(random.nextInt(3));
             switch (random.nextInt(8)) {
-                case 0 -> agent.put("catalog/deregister {'Node':'" + node + "'}");
-                case 1 -> agent.put("catalog/deregister {'Node':'" + node + "','ServiceID':'" + id + "'}");
+                case 0 -> deregisterIfPresent("'Node':'" + node + "'");
+                case 1 -> deregisterIfPresent("'Node':'" + node + "','ServiceID':'" + id + "'");
                 case 2, 3 ->
                     agent.put("catalog/register {'Node':'" + node
                             + "','Address':'10.0.0.1','Check':{'Name':'disk','Status':'" + status + "'}}");
@@ -96,13 +92,12 @@ class ConsulWholeCatalogTest {
     }
 
     @Test
-    void preservedInstancesAreCriticalWhileEnoughOthersAreAlive() throws IOException {
+    void preservedInstancesAreCriticalWhileAnotherIsAlive() throws IOException {
         agent.node.log.change(registry -> {
             registry.registerMany("orders", 6, 30_000, 30_000);
             registry.advance(30_000);
             registry.expireAll();
         });
-        addOnHost("orders", "x", "h1");
         assertThat(agent.get("health/state/critical")).isEmpty();
         var waiting = agent.sendAsync("GET health/state/critical?index=" + agent.index("health/state/critical"));
         agent.awaitWaiting(1);
@@ -128,5 +123,9 @@ class ConsulWholeCatalogTest {
     private void addOnHost(String service, String id, String host) {
         agent.add(ConsulApiFixture.nonConsulInstance(service, id)
                 .endpoints(List.of(new Endpoint("", "http://" + host + ":80"))));
+    }
+
+    private void deregisterIfPresent(String fields) {
+        assertThat(agent.send("PUT catalog/deregister {" + fields + '}')).matches("200 true|404 Unknown .*");
     }
 }

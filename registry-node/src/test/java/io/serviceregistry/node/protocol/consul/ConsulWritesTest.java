@@ -379,7 +379,7 @@ class ConsulWritesTest {
                 agent.node.applyAsOperator(new DeregisterInstance(key, 0));
             }
         };
-        agent.put("agent/check/deregister/service:web");
+        assertThat(agent.send("PUT agent/check/deregister/service:web")).startsWith("404");
         assertThat(agent.instances("web")).isEmpty();
     }
 
@@ -434,6 +434,15 @@ class ConsulWritesTest {
     }
 
     @Test
+    void anAgentMayRemoveAnEntryThatTheCatalogLacks() {
+        for (String path : List.of("service/deregister/x", "check/deregister/x", "leave")) {
+            agent.put("agent/" + path, "Via", "1.1 registry-agent");
+        }
+        assertThat(agent.send("PUT catalog/deregister {'Node':'n'}", "Via", "1.1 registry-agent"))
+                .startsWith("404");
+    }
+
+    @Test
     void rejectsWritesFromBrowsers() {
         agent.register(WEB);
         String path = " agent/service/deregister/web";
@@ -443,6 +452,16 @@ class ConsulWritesTest {
         assertThat(agent.send("POST" + path)).startsWith("405");
         assertThat(agent.send("PUT" + path, "Origin", "http://page.example")).startsWith("403");
         assertThat(agent.send("GET" + path, "User-Agent", "python-requests/2")).startsWith("200");
+    }
+
+    @Test
+    void aHeaderMayNameOnlyTheDefaultPartition() {
+        for (String line : List.of("PUT agent/service/register {'Name':'a'}", "GET health/service/a", "GET kv/a")) {
+            assertThat(agent.send(line, "X-Consul-Partition", "shop"))
+                    .startsWith("400 X-Consul-Partition is not supported");
+        }
+        agent.register("'Name':'b'", "X-Consul-Partition", "default");
+        assertThat(agent.instances("a")).isEmpty();
     }
 
     @Test
@@ -487,16 +506,20 @@ class ConsulWritesTest {
         CHECKS {'HTTP':'http://h','Interval':'1s','Method':'FETCH'}]} | 400 Invalid check Method
         CHECKS {'TTL':'1s','CheckID':'a\\u0001b'}]}            | 400 Invalid CheckID
         REGISTER {'Name':'a','ID':'a\\u0001b'}                 | 400 Invalid ID
-        REGISTER {'Name':'a','Namespace':'other'}             | 400 The field 'Namespace'
+        REGISTER {'Name':'a','Namespace':'a b'}               | 400 Invalid namespace
         CHECKS {'HTTP':'http://h'}]}                          | 400 Invalid check: Interval
         CHECKS {'TCP':'h','Interval':'1s'}]}                  | 400 Invalid check: TCP
         CHECKS {'HTTP':'http://h','Interval':'1s','Body':'x'}]} | 400 Invalid check Body
         PUT agent/check/register {'Name':'serfHealth','TTL':'1s'} | 400 Invalid check: the CheckID serfHealth is reserved
         PUT agent/check/register {'Name':'c','TTL':'1s','ServiceID':'x'} | 400 ServiceID 'x' does not exist
-        PUT agent/service/deregister/x                        | 200
+        PUT agent/service/deregister/x                        | 404 Unknown service ID
         PUT agent/service/maintenance/x?enable=1 | 404 Unknown service ID 'x'. Ensure that the service ID is passed, not the service name.
         PUT agent/service/deregister/                         | 400 Missing name
-        PUT agent/check/deregister/x                          | 200
+        PUT agent/check/deregister/x                          | 404 Unknown check ID
+        PUT agent/leave                                       | 404 Unknown node
+        PUT catalog/deregister {'Node':'n'}                   | 404 Unknown node
+        PUT catalog/deregister {'Node':'n','ServiceID':'x'}   | 404 Unknown service ID
+        PUT catalog/deregister {'Node':'n','CheckID':'x'}     | 404 Unknown check ID
         PUT agent/check/pass/x                                | 404 Unknown check ID
         PUT agent/check/update/x {'Status':'fine'}            | 400 Invalid check status
         PUT agent/service/maintenance/x                       | 400 Missing value for enable
@@ -517,11 +540,14 @@ class ConsulWritesTest {
         GET health/service/a?stale&consistent | 400 Cannot specify ?stale with ?consistent, conflicting semantics.
         GET health/service/a?filter=Nothing==1                | 400 Invalid filter
         GET health/service/a?dc=other                         | 500 No path to datacenter
-        GET health/service/a?ns=other                         | 400 ?ns is not supported
+        GET health/service/a?sameness-group=all               | 400 ?sameness-group is not supported
+        PUT catalog/register {'Node':'n','Address':'h','Partition':'p'} | 400 The field 'Partition'
+        PUT catalog/register {'Node':'n','Address':'h','PeerName':'p'}  | 400 The field 'PeerName'
+        PUT catalog/register {'Node':'n','Address':'h','Service':{'Service':'a','Partition':'shop'}} | 400 The field 'Partition'
+        PUT catalog/register {'Node':'n','Address':'h','Check':{'Name':'c','Partition':'shop'}} | 400 The field 'Partition'
+        GET agent/services?ns=*                               | 400 Invalid namespace
         GET /_node/a%20b/v1/agent/self                        | 400 Invalid node name
         GET kv/                                               | 400 Missing key name
-        PUT kv/a 1                                            | 400 '/v1/kv/a' is not supported
-        PUT session/create                                    | 400 '/v1/session/create' is not supported
         GET connect/ca/roots                                  | 404 '/v1/connect/ca/roots' is not supported
         """.replace("CHECKS ", "REGISTER {'Name':'a','Checks':[")
                 .replace("REGISTER", "PUT agent/service/register")

@@ -8,8 +8,6 @@ import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.CallerIdentity;
@@ -27,7 +25,6 @@ class AliasPermissionsTest {
 
     @BeforeEach
     void enforce() {
-        zone.apply(new RaiseFeatureLevel(zone.leader.term(), FeatureLevel.NEWEST));
         zone.applyAsOperator(new SetClosed(true));
         zone.applyAsOperator(new SetGrant(
                 CallerIdentity.ANONYMOUS, List.of(AuthFixtures.rule(AccessVerb.DISCOVER, "*")), null, null, ""));

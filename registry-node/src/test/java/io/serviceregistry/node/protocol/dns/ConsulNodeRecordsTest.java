@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.protocol.common.ConsulOriginFields;
@@ -25,7 +23,6 @@ class ConsulNodeRecordsTest {
     private final DnsFixture zone = new DnsFixture(Map.of());
 
     ConsulNodeRecordsTest() {
-        zone.applyAsOperator(new RaiseFeatureLevel(1, FeatureLevel.PROBES));
         Map<String, String> meta = Map.of("rack", "r1", "a=b", "`", "rfc1035-spf", "v=spf1", "long", "x".repeat(251));
         zone.register(StoredConsulNode.registration(new ConsulInstanceData.Node("H1", "10.0.0.1", meta))
                 .toDraft(ConsulOriginFields.nodeNamespace(zone.config.protocol().namespace()), false));

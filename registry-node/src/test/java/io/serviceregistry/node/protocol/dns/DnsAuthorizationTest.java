@@ -7,8 +7,6 @@ import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.protocol.dns.wire.ParsedDnsName.Kind;
@@ -28,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * missing from the table fails the build.
  */
 class DnsAuthorizationTest {
-    /** Columns: the kind of name, a query, and its response code for another service. DNS serves only one namespace. */
+    /** Columns: the kind of name, a query, and its response code for another service.  */
     private static final String TABLE = """
             TAG_AND_SERVICE A   $service.service.consul           REFUSED
             TAG_AND_SERVICE SRV $service.service.consul           REFUSED
@@ -49,7 +47,6 @@ class DnsAuthorizationTest {
 
     @BeforeEach
     void register() {
-        zone.apply(new RaiseFeatureLevel(zone.leader.term(), FeatureLevel.NEWEST));
         int octet = 1;
         for (Team team : List.of(own, others.get(0), others.get(1))) {
             team.set("octet", octet++);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests that DNS never returns NXDOMAIN if the node's view may be stale or the caller lacks permission. */
+/** Tests which names get NXDOMAIN if the node's view may be stale or the caller lacks permission. */
 class DnsCatalogLookupTest {
     private DnsFixture zone = new DnsFixture(Map.of());
 
@@ -52,6 +51,51 @@ class DnsCatalogLookupTest {
         assertThat(zone.counted).containsExactly(counted, "A SERVFAIL");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "api.example.com.service.consul, NXDOMAIN",
+        "example.org.service.dc1.consul, NXDOMAIN",
+        "www.example.co.uk.service.consul, NXDOMAIN",
+        "db.shop.svc.cluster.local.query.consul, NXDOMAIN",
+        "api.example.com.node.consul, NXDOMAIN",
+        "api.example.com.consul, NXDOMAIN",
+        "_ldap._tcp.example.com.service.consul, NXDOMAIN",
+        "_ldap._tcp.example.com.consul, NXDOMAIN",
+        "orders.service.consul.service.consul, NXDOMAIN",
+        "orders.service.consul.node.consul, NXDOMAIN",
+        "orders.service.consul.consul, NXDOMAIN",
+        "shop.example.com.service.consul, NOERROR",
+        "web.example.com.node.consul, NOERROR",
+        "canary.shop.example.com.service.consul, SERVFAIL",
+        "canary.shop.example.com.query.consul, SERVFAIL",
+        "canary.payments.service.consul, SERVFAIL",
+        "primary.pg.service.consul, SERVFAIL",
+        "v1.2.pg.service.consul, SERVFAIL",
+        "com.acme.payments.service.consul, SERVFAIL",
+        "io.service.consul, SERVFAIL",
+        "orders.service.eu.consul, SERVFAIL",
+        "db.node.consul, SERVFAIL"
+    })
+    void withoutAQuorumOnlyHostNamesFromASearchListGetNxdomain(String name, String code) {
+        for (long ageMillis : List.of(0L, 60_000L)) {
+            zone = new DnsFixture(Map.of());
+            zone.register("orders", "10.0.0.1");
+            zone.register(instance("shop.example.com", "web.example.com/s", "10.0.0.2"));
+            zone.ageMillis = ageMillis;
+            zone.barrier = budget -> CompletableFuture.failedFuture(new NoQuorumException("cut off"));
+
+            assertThat(zone.query("A", name).code()).as("at %d ms", ageMillis).isEqualTo(code);
+        }
+    }
+
+    @Test
+    void laggingFollowerFindsANewServiceThatIsNamedLikeAHost() {
+        zone.leader.apply(
+                Fixtures.register(instance("api.example.com", "a", "10.0.0.1").build()));
+
+        assertThat(code("api.example.com")).isEqualTo("NOERROR");
+    }
+
     @Test
     void limitsWaitingQueriesWithoutBlockingOthers() {
         zone.register("orders", "10.0.0.1");
@@ -63,6 +107,7 @@ class DnsCatalogLookupTest {
                 .toList();
 
         assertThat(code("payments")).isEqualTo("SERVFAIL");
+        assertThat(code("api.example.com")).isEqualTo("NXDOMAIN");
         assertThat(code("orders")).isEqualTo("NOERROR");
 
         confirmed.complete(zone.catchUp());
@@ -76,7 +121,6 @@ class DnsCatalogLookupTest {
         zone.register(instance("vault", "safe/v", "10.0.0.2"));
         assertThat(code("vault")).isEqualTo("NOERROR");
 
-        zone.apply(new RaiseFeatureLevel(zone.leader.term(), new SetClosed(true).requiredLevel()));
         zone.applyAsOperator(new SetClosed(true));
         assertThat(code("orders")).isEqualTo("REFUSED");
 
@@ -92,6 +136,7 @@ class DnsCatalogLookupTest {
         assertThat(code("payments")).isEqualTo("NXDOMAIN");
         assertThat(code("vault")).isEqualTo("REFUSED");
         assertThat(code("absent")).isEqualTo("REFUSED");
+        assertThat(code("api.example.com")).isEqualTo("NXDOMAIN");
         assertThat(zone.query("A", "safe.node.consul").answers()).isEmpty();
     }
 

@@ -85,6 +85,7 @@ class DnsFederationTest {
         assertThat(resolve("a.service.west.consul")).isEqualTo("NXDOMAIN");
         assertThat(resolve("a.service.north.consul")).isEqualTo("SERVFAIL");
         assertThat(resolve("a.query.consul")).isEqualTo("SERVFAIL");
+        assertThat(resolve("api.example.com.query.consul")).isEqualTo("NXDOMAIN");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.api.CatalogSources;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
+import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
@@ -18,7 +19,7 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeFeed;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.read.ReadBarrier;
 import io.serviceregistry.node.testkit.AuthFixtures;
@@ -147,12 +148,12 @@ final class DnsFixture implements CallMetricsRecorder {
     public CallMetricsRecorder.OperationRecorder operation(String protocol, String operation) {
         return new CallMetricsRecorder.OperationRecorder() {
             @Override
-            public void onResponse(String outcome, long nanos) {
-                onStreamClosed(outcome);
+            public void onResponse(ApiCaller caller, String outcome, long nanos, String traceparent) {
+                onStreamClosed(caller, outcome);
             }
 
             @Override
-            public void onStreamClosed(String outcome) {
+            public void onStreamClosed(ApiCaller caller, String outcome) {
                 counted.add(operation + ' ' + outcome);
             }
         };

@@ -10,8 +10,6 @@ import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.protocol.dns.DnsClientCodec.Response;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.util.Arrays;
@@ -80,7 +78,6 @@ class DnsResponsesTest {
     @CsvSource({"consul, 3, 6, 20", "consul, 0, 0, 20", "consul, 20, 40, 20", "eureka, 3, 2000, 2000"})
     void anInstanceOfConsulHasItsWarningWeightWhileACheckWarns(String protocol, int warning, int weight, int passing) {
         zone = new DnsFixture(Map.of("REGISTRY_DNS_WEIGHT_SCALE", "2"));
-        zone.apply(new RaiseFeatureLevel(1, FeatureLevel.NEWEST));
         zone.register(instance("orders", "a", "a")
                 .weight(1_000)
                 .checks(List.of(Fixtures.check("ttl", CheckStatus.WARNING)))
@@ -103,7 +100,6 @@ class DnsResponsesTest {
     @ParameterizedTest
     @CsvSource({"511, 100, 511, 1", "65535, 100, 65535, 1", "10, 158, 50, 8"})
     void aServiceWithAnInstanceOfConsulHasConsulsWeights(int passing, int other, int first, int second) {
-        zone.apply(new RaiseFeatureLevel(1, FeatureLevel.NEWEST));
         zone.register(instance("orders", "a", "a")
                 .weight(Math.min(1_000_000, 100 * passing))
                 .origin(new ProtocolSpecificData("consul", "{\"service\": {\"passing\": " + passing + "}}")));
@@ -202,16 +198,43 @@ class DnsResponsesTest {
 
     @ParameterizedTest
     @CsvSource({"100, 512, 7", "800, 800, 12", "4096, 1232, 19"})
-    void truncatesDatagramsAtRecordBoundaries(int requested, int limit, int records) {
+    void aDatagramHoldsAsManyTargetsAsFitAndNeedsNoTcp(int requested, int limit, int records) {
         zone.registerMany("orders", 30);
 
         Response response = zone.query(withEdns(query("SRV", ORDERS), requested, 0));
 
-        assertThat(response.truncated()).isTrue();
+        assertThat(response.truncated()).isFalse();
         assertThat(response.bytes()).isLessThanOrEqualTo(limit);
         assertThat(response.answers()).hasSize(records);
         assertThat(response.additional()).hasSize(records + 1);
         assertThat(zone.counted).containsExactly("SRV TRUNCATED");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"A, 10.0.0.%d, 29", "AAAA, [fd00::%d], 16", "ANY, 10.0.0.%d, 29", "SRV, host-%d.example, 13"})
+    void onlyEnableTruncateSendsTheResolversOfALargeServiceToTcp(String type, String host, int records) {
+        for (boolean enabled : List.of(false, true)) {
+            zone = new DnsFixture(enabled ? Map.of("REGISTRY_DNS_ENABLE_TRUNCATE", "true") : Map.of());
+            IntStream.range(10, 50).forEach(i -> zone.register(instance("orders", "i" + i, host.formatted(i))));
+
+            Response response = zone.query(type, ORDERS);
+
+            assertThat(response.truncated()).isEqualTo(enabled);
+            assertThat(response.answers()).hasSize(records);
+        }
+    }
+
+    @Test
+    void aDatagramThatHasRoomOnlyForAnAliasIsTruncated() {
+        String alias = ("a".repeat(60) + '.').repeat(3) + "a".repeat(40);
+        String service = alias.replace('a', 's');
+        zone.register(instance(service, "i", alias + ".service.consul"));
+        zone.register(instance(alias, "i", "[fd00::1]"));
+
+        Response response = zone.query("AAAA", service + ".service.consul");
+
+        assertThat(response.answers()).singleElement().asString().contains("CNAME");
+        assertThat(response.truncated()).isTrue();
     }
 
     @Test

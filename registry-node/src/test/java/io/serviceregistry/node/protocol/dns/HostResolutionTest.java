@@ -50,11 +50,12 @@ class HostResolutionTest {
     }
 
     @Test
-    void aLargeTargetTruncatesAddressesButNotSrvRecords() {
+    void aLargeTargetResolvesWithoutTcp() {
         zone.register("shop", "web.service.consul");
         zone.registerMany("web", 50);
 
-        assertThat(zone.query("A", SHOP).truncated()).isTrue();
+        assertThat(zone.query("A", SHOP).truncated()).isFalse();
+        assertThat(zone.query("A", SHOP).answers()).hasSizeGreaterThan(20);
         assertThat(zone.query("SRV", SHOP).truncated()).isFalse();
     }
 

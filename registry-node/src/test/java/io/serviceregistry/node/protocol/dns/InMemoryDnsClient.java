@@ -1,7 +1,7 @@
 package io.serviceregistry.node.protocol.dns;
 
 import io.serviceregistry.node.config.section.DnsConfig;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualScheduler;
 import java.net.InetAddress;

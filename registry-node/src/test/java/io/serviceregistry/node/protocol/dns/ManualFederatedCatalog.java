@@ -93,7 +93,9 @@ final class ManualFederatedCatalog implements FederatedCatalog {
         }
 
         @Override
-        public void onAvailabilityChange(Runnable listener) {}
+        public Runnable onAvailabilityChange(Runnable listener) {
+            return () -> {};
+        }
     }
 
     String home = "";

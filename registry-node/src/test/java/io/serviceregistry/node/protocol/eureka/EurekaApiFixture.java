@@ -7,10 +7,8 @@ import io.serviceregistry.node.api.view.AuthorizedNamespaceView;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.common.FeatureLevel;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.protocol.http.HttpServer;
@@ -64,7 +62,6 @@ public final class EurekaApiFixture implements AutoCloseable {
         }
         node.clock.advance(Duration.ofDays(1)); // the manual clock starts before 1970
         client = new EurekaTestClient(origin() + "/eureka");
-        apply(new RaiseFeatureLevel(1, FeatureLevel.NEWEST));
     }
 
     /** Returns an instance that is not registered through the Eureka API. */

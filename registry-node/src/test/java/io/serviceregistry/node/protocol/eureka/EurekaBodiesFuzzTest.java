@@ -39,10 +39,11 @@ class EurekaBodiesFuzzTest {
             List.of(VALID.json().toString(), "<?xml version=\"1.0\"?>" + EurekaXmlWriter.instance(VALID.json()));
 
     @Test
-    void readsJsonAndXmlInEveryEncoding() {
+    void readsJsonAndXmlOnlyInUtf8() {
         for (String body : BODIES) {
             assertThat(read(("\uFEFF\r\n" + body).getBytes(UTF_8))).isEqualTo(VALID);
-            assertThat(read(body.getBytes(StandardCharsets.UTF_16))).isEqualTo(VALID);
+            assertThatThrownBy(() -> read(body.getBytes(StandardCharsets.UTF_16)))
+                    .hasMessage("body: line 1 is not UTF-8 (expected: JSON or XML in UTF-8)");
             assertThat(read(gzip(body))).isEqualTo(VALID);
         }
     }

@@ -284,24 +284,57 @@ class EurekaFetchHandlerTest {
     }
 
     @Test
-    void preservedInstancesAreDownWhileEnoughOthersAreAlive() {
+    void preservedInstancesAreDownWhileAnotherIsAlive() {
         api.node.log.change(registry -> {
             registry.registerMany("orders", 6, 30_000, 30_000);
             registry.advance(30_000);
             registry.expireAll();
         });
         api.advance(EurekaQuery.DELTA_RETENTION_MILLIS + 1);
-        api.register(spec("orders/x"));
         api.register(spec("orders/y"));
         List<String> paths = List.of("/apps", "/apps/delta", "/apps/orders", "/vips/orders", "/instances/i-0");
         paths.forEach(path ->
                 assertThat(client.get(path).findValues("status")).as(path).startsWith("DOWN"));
-        assertThat(client.get("/apps/delta").hash()).isEqualTo("DOWN_6_UP_2_");
+        assertThat(client.get("/apps/delta").hash()).isEqualTo("DOWN_6_UP_1_");
 
         api.apply(Fixtures.deregister("orders/y", 0));
         paths.forEach(path ->
                 assertThat(client.get(path).findValues("status")).as(path).containsOnly("UP"));
         assertThat(client.get("/apps/delta").findValues("instanceId")).contains("i-0");
+    }
+
+    @Test
+    void aLookupOfOneInstanceIgnoresALiveInstanceWithItsIdInAnotherApplication() {
+        api.node.log.change(registry -> {
+            registry.registerMany("orders", 6, 30_000, 30_000);
+            registry.advance(30_000);
+            registry.expireAll();
+        });
+        api.register(spec("payments/i-0"));
+        api.register(spec("payments/other"));
+
+        for (String path : List.of("/apps/ORDERS/i-0", "/instances/i-0")) {
+            assertThat(client.get(path).findValues("app")).as(path).containsExactly("ORDERS");
+            assertThat(client.get(path).findValues("status")).as(path).containsExactly("UP");
+        }
+        assertThat(client.get("/apps/PAYMENTS/i-0").findValues("app")).containsExactly("PAYMENTS");
+        assertThat(client.get("/apps/ORDERS/other").status()).isEqualTo(404);
+    }
+
+    @Test
+    void aVipQueryOffersPreservedInstancesUnlessALiveOneHasThatVip() {
+        api.node.log.change(registry -> {
+            registry.registerMany("orders", 6, 30_000, 30_000);
+            registry.advance(30_000);
+            registry.expireAll();
+        });
+
+        client.register("ORDERS/canary", "'vipAddress': 'canary'");
+        assertThat(client.get("/vips/orders").hash()).isEqualTo("UP_6_");
+
+        client.status("DELETE", "/apps/ORDERS/canary");
+        client.register("SUCCESSOR/a", "'vipAddress': 'orders'");
+        assertThat(client.get("/vips/orders").hash()).isEqualTo("DOWN_6_UP_1_");
     }
 
     @Test

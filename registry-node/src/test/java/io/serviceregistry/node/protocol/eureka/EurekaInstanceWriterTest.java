@@ -144,13 +144,16 @@ class EurekaInstanceWriterTest {
     }
 
     @Test
-    void xmlIsReadInTheEncodingThatItDeclares() {
+    void xmlMustBeUtf8WhateverItDeclares() {
         String xml = """
                 <?xml version="1.0" encoding="ISO-8859-1"?>
                 <instance><instanceId>a</instanceId><hostName>h</hostName><app>ORDERS</app><ipAddr>10.0.0.7</ipAddr>
                 <dataCenterInfo><name>MyOwn</name></dataCenterInfo><metadata><by>M\u00fcller</by></metadata></instance>""";
 
         assertThat(client.send("POST", "/apps/ORDERS", xml.getBytes(StandardCharsets.ISO_8859_1))
+                        .status())
+                .isEqualTo(400);
+        assertThat(client.send("POST", "/apps/ORDERS", xml.getBytes(StandardCharsets.UTF_8))
                         .status())
                 .isEqualTo(204);
         assertThat(api.stored("orders/a").metadata()).containsEntry("by", "M\u00fcller");

@@ -3,6 +3,7 @@ package io.serviceregistry.node.protocol.eureka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.api.view.AuthorizedNamespaceView;
+import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeLog;
 import io.serviceregistry.node.feed.ChangeLogView;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
@@ -63,12 +64,28 @@ class EurekaQueryPropertyTest {
                                 List.copyOf(query.evaluate(from, EurekaApplication.all(from), vips, summaries)
                                         .instances()))
                         .as("%s", query)
-                        .isEqualTo(all.stream().filter(matches).toList()));
+                        .isEqualTo(expected(query, all.stream().filter(matches).toList(), view)));
                 assertThat(new EurekaQuery(EurekaQuery.Kind.ALL, "", "")
                                 .evaluate(from, EurekaApplication.all(from), vips, summaries)
                                 .hash())
                         .isEqualTo(EurekaStatusCounts.of(all).hash());
             });
         });
+    }
+
+    /** A VIP without a live instance offers its retained ones, even if their application has a live instance with another VIP. */
+    private static List<EurekaListEntry> expected(EurekaQuery query, List<EurekaListEntry> matching, CatalogView view) {
+        if (query.kind() == EurekaQuery.Kind.INSTANCE
+                || matching.stream().anyMatch(each -> each.view().isKnownAlive())) {
+            return matching;
+        }
+        return matching.stream()
+                .map(each -> new EurekaListEntry(
+                        each.name(),
+                        view.find(each.instance().key()).orElseThrow(),
+                        each.weightUnit(),
+                        each.deleted(),
+                        each.region()))
+                .toList();
     }
 }

@@ -40,6 +40,8 @@ class CallExecutorSelectorTest {
     @Test
     void readsOtherThanLookupsGoToThePool() {
         assertThat(executorOf(DISCOVER, new Metadata())).isNull();
+        assertThat(executorOf("registry.v1.DiscoveryService/GetInstance", new Metadata()))
+                .isNull();
         assertThat(executorOf("registry.v1.DiscoveryService/ListServices", new Metadata()))
                 .isSameAs(threads.pool());
     }

@@ -9,15 +9,10 @@ import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.FixedConsensusView;
 import io.serviceregistry.node.api.RecordingWrites;
-import io.serviceregistry.node.api.cluster.Availability;
 import io.serviceregistry.node.api.cluster.ClusterEventLog;
-import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
-import io.serviceregistry.node.api.cluster.DataSizeStatus;
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
-import io.serviceregistry.node.api.cluster.ReplicaSetStatus;
 import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.api.federation.FederationOperations;
-import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.ApiCommandSubmitter;
 import io.serviceregistry.node.api.operation.AuthorizedCatalogReader;
@@ -31,12 +26,18 @@ import io.serviceregistry.node.api.operation.GrantOperations;
 import io.serviceregistry.node.api.operation.KeyValueOperations;
 import io.serviceregistry.node.api.operation.LocalCatalogSource;
 import io.serviceregistry.node.api.operation.LockOperations;
+import io.serviceregistry.node.api.operation.MembershipOperations;
+import io.serviceregistry.node.api.operation.NamespaceDeleter;
 import io.serviceregistry.node.api.operation.NamespaceLister;
+import io.serviceregistry.node.api.operation.OverrideOperations;
+import io.serviceregistry.node.api.operation.QuotaOperations;
 import io.serviceregistry.node.api.operation.RecentChangesReader;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.operation.RemoteLinkChecker;
+import io.serviceregistry.node.api.operation.RemoteLister;
 import io.serviceregistry.node.api.operation.RemoteOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
+import io.serviceregistry.node.api.operation.StatusOperations;
 import io.serviceregistry.node.api.operation.StatusOverrideLister;
 import io.serviceregistry.node.api.operation.TrafficExplainer;
 import io.serviceregistry.node.api.operation.TrafficOperations;
@@ -53,20 +54,17 @@ import io.serviceregistry.node.config.section.LimitsConfig;
 import io.serviceregistry.node.config.section.RateLimitConfig;
 import io.serviceregistry.node.config.section.XdsConfig;
 import io.serviceregistry.node.config.value.HostPort;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeFeed;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
 import io.serviceregistry.node.mirror.LinkFailure;
 import io.serviceregistry.node.mirror.MirrorReport;
 import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.net.limits.ClientBacklog;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.net.listener.ListenerSettings;
-import io.serviceregistry.node.net.tls.NodeTlsStatus;
 import io.serviceregistry.node.peer.OriginSource;
 import io.serviceregistry.node.peer.PeerGrpcService;
 import io.serviceregistry.node.peer.PeerGrpcService.ForwardedWriteHandler;
@@ -77,9 +75,7 @@ import io.serviceregistry.node.protocol.grpc.service.BidiStreamGrpcService;
 import io.serviceregistry.node.protocol.grpc.service.PublicGrpcServices;
 import io.serviceregistry.node.protocol.xds.XdsServer;
 import io.serviceregistry.node.replication.ConsensusView;
-import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.replication.WritePriority;
-import io.serviceregistry.node.replication.suspension.Suspension;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualReadiness;
@@ -89,9 +85,15 @@ import io.serviceregistry.node.testkit.ResponseMemoryFixtures;
 import io.serviceregistry.node.time.SystemClock;
 import io.serviceregistry.node.watch.WatchHub;
 import io.serviceregistry.node.watch.WatchLimits;
+import io.serviceregistry.proto.v1.AccessMode;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.NodeRole;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import io.serviceregistry.proto.v1.ResponseHeader;
+import io.serviceregistry.proto.v1.StatusResponse;
+import io.serviceregistry.proto.v1.TlsMode;
+import io.serviceregistry.proto.v1.TlsStatus;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -212,18 +214,6 @@ public final class GrpcApiFixture implements AutoCloseable {
         ApiCommandSubmitter submissions = new ApiCommandSubmitter(
                 log, log.views(), new RequestIdGenerator("n1", new SplittableRandom(1), log.views()), admission);
         ConsistentViewProvider reads = new ConsistentViewProvider(this::await, log.views(), () -> ageMillis, timer);
-        AdminOperations administration = new AdminOperations(
-                CLUSTER,
-                consensus,
-                this::status,
-                (nodeId, timeout) -> CompletableFuture.failedFuture(new IllegalStateException("away")),
-                diary,
-                control,
-                () -> CompletableFuture.completedFuture(null),
-                submissions,
-                admission,
-                Runnable::run,
-                timer);
         BlockingReader blockingReads =
                 new BlockingReader(reads, admission, log.views(), log.waiters(), clock, timer, Runnable::run);
         DiscoveryOperations discovery =
@@ -234,6 +224,8 @@ public final class GrpcApiFixture implements AutoCloseable {
                 Long.MAX_VALUE,
                 clock,
                 remote -> CompletableFuture.completedFuture(Optional.empty()));
+        var authorized = new AuthorizedCatalogReader(reads, admission);
+        var headers = new ResponseHeaderMapper(CLUSTER, consensus, admission::foundingId);
         useCases = new ApiOperations(
                 new RegistrationOperations(submissions, log, admission, AuthFixtures::unknownHost),
                 discovery,
@@ -244,34 +236,39 @@ public final class GrpcApiFixture implements AutoCloseable {
                         admission,
                         (node, range, timeout) -> CompletableFuture.failedFuture(new TimeoutException()),
                         Runnable::run),
-                administration,
-                new StatusOverrideLister("local", reads, admission, Runnable::run),
-                new TrafficOperations(reads, admission, submissions, Runnable::run),
+                new StatusOperations(
+                        CLUSTER,
+                        consensus,
+                        this::status,
+                        (nodeId, timeout) -> CompletableFuture.failedFuture(new IllegalStateException("away")),
+                        diary,
+                        admission,
+                        headers,
+                        Runnable::run),
+                new MembershipOperations(
+                        CLUSTER, control, () -> CompletableFuture.completedFuture(null), admission, headers, timer),
+                new OverrideOperations(authorized, submissions, headers, Runnable::run),
+                new StatusOverrideLister("local", authorized, headers),
+                new TrafficOperations(authorized, submissions, headers, Runnable::run),
                 new BackupOperations("1.2.3", reads, admission, new ManualClock()),
-                new NamespaceLister("local", reads, admission),
-                new RecentChangesReader("local", reads, admission, hub.history()),
-                new GrantOperations("local", auth, Optional.empty(), reads, submissions, admission),
-                new ServiceHistoryReader("local", reads, admission, Runnable::run, clock),
-                new TrafficExplainer(reads, admission, Runnable::run),
+                new NamespaceLister("local", authorized, headers),
+                new NamespaceDeleter(authorized, submissions, headers, Runnable::run),
+                new QuotaOperations("local", authorized, submissions, headers),
+                new RecentChangesReader("local", authorized, headers, hub.history()),
+                new GrantOperations("local", auth, Optional.empty(), authorized, submissions, headers),
+                new ServiceHistoryReader("local", authorized, headers, Runnable::run, clock),
+                new TrafficExplainer(authorized, headers, Runnable::run),
                 new LockOperations("local", submissions, blockingReads),
                 new KeyValueOperations("local", kvEnabled, submissions, blockingReads),
                 new RemoteOperations(
                         CLUSTER,
                         "dc1",
-                        () -> mirrorReports,
                         new RemoteLinkChecker(it -> linkCheck.apply(it), it -> linkCheck.apply(it.oldHome()), timer),
-                        reads,
+                        admission,
                         submissions,
-                        admission),
-                new FederationOperations(
-                        "local",
-                        "local",
-                        discovery,
-                        watches,
-                        new AuthorizedCatalogReader(reads, admission),
-                        hub,
-                        mirrors,
-                        clock));
+                        headers),
+                new RemoteLister(() -> mirrorReports, authorized, headers),
+                new FederationOperations("local", "local", discovery, watches, authorized, hub, mirrors, clock));
         var diagnostics = new DiagnosticOperations(admission, () -> CompletableFuture.completedFuture(Map.of()));
         services = PublicGrpcServices.of(
                 useCases,
@@ -368,11 +365,12 @@ public final class GrpcApiFixture implements AutoCloseable {
         return AdminServiceGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS);
     }
 
-    /** Raises the feature level to the newest one, and applies the commands as an operator. */
+    /** Applies the commands as an operator. */
     public void applyAsOperator(Command... commands) {
-        Stream.concat(Stream.of(new RaiseFeatureLevel(1, FeatureLevel.NEWEST)), Stream.of(commands))
-                .forEach(command -> log.submit(WritePriority.LEAVE, AuthFixtures.byOperator(command), Duration.ZERO)
-                        .join());
+        for (Command command : commands) {
+            log.submit(WritePriority.LEAVE, AuthFixtures.byOperator(command), Duration.ZERO)
+                    .join();
+        }
     }
 
     /** Returns a channel that sends the given bearer token with each call. */
@@ -411,38 +409,34 @@ public final class GrpcApiFixture implements AutoCloseable {
         return address(InetAddress.getLoopbackAddress().getHostAddress(), peers.port());
     }
 
-    public NodeStatusReport status() {
-        return new NodeStatusReport(
-                "n1",
-                Role.LEADER,
-                "n1",
-                StateVersion.of(log.views().current()),
-                "1.2.3",
-                Availability.of(readiness.notReadyReason().isEmpty()),
-                readiness.notReadyReason().orElse(""),
-                7,
-                42,
-                0xabcL,
-                1,
-                2,
-                3,
-                heldServices,
-                4,
-                5,
-                6,
-                ConsistencyCheckStatus.NONE,
-                1,
-                2,
-                false,
-                NodeTlsStatus.OFF,
-                false,
-                false,
-                "",
-                "",
-                Suspension.NONE,
-                List.of(),
-                DataSizeStatus.UNKNOWN,
-                ReplicaSetStatus.NONE);
+    public StatusResponse status() {
+        StateVersion state = StateVersion.of(log.views().current());
+        return StatusResponse.newBuilder()
+                .setHeader(ResponseHeader.newBuilder()
+                        .setNodeId("n1")
+                        .setRole(NodeRole.NODE_ROLE_LEADER)
+                        .setLeaderId("n1")
+                        .setRevision(state.revision())
+                        .setLogIndex(state.logIndex())
+                        .setRegistryTimeMillis(state.timeMillis()))
+                .setVersion("1.2.3")
+                .setReady(readiness.notReadyReason().isEmpty())
+                .setNotReadyReason(readiness.notReadyReason().orElse(""))
+                .setTerm(7)
+                .setCommitIndex(42)
+                .setStateDigest("0000000000000abc")
+                .setInstances(1)
+                .setLeases(2)
+                .setServices(3)
+                .addAllHeldServices(heldServices)
+                .setUptimeMillis(4)
+                .setSnapshotIndex(5)
+                .setDiskSlowMillis(6)
+                .setFeatureLevel(1)
+                .setSupportedFeatureLevel(2)
+                .setTls(TlsStatus.newBuilder().setMode(TlsMode.TLS_MODE_OFF))
+                .setAccessMode(AccessMode.ACCESS_MODE_OPEN)
+                .build();
     }
 
     /** A fake read barrier that returns the current view, once the {@code barrier} future of the test has completed. */

@@ -16,7 +16,6 @@ import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.mapper.NodeStatusMapper;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.NoQuorumException;
@@ -109,7 +108,9 @@ class GrpcApiTest {
         Instance instance = fixture.discovery()
                 .getInstance(GetInstanceRequest.newBuilder().setKey(KEY).build())
                 .getInstance();
-        assertThat(instance.getSpec()).isEqualTo(spec);
+        InstanceSpec.Builder stored = spec.toBuilder();
+        stored.getChecksBuilder(0).setSinceMillis(instance.getRegisteredAtMillis());
+        assertThat(instance.getSpec()).isEqualTo(stored.build());
         assertThat(instance.getLeaseId()).isEqualTo(registered.getLeaseId());
         assertThat(instance.getStatus()).isEqualTo(EffectiveStatus.EFFECTIVE_STATUS_STARTING);
         assertThat(instance.getLeaseRemainingMillis()).isEqualTo(3_000);
@@ -346,7 +347,12 @@ class GrpcApiTest {
         assertThat(status.getReady()).isFalse();
         assertThat(status.getNotReadyReason()).isEqualTo("catching up");
         assertThat(status.getStateDigest()).isEqualTo("0000000000000abc");
-        assertThat(NodeStatusMapper.fromSchema(status)).isEqualTo(fixture.status());
+        StatusResponse.Builder expected = fixture.status().toBuilder();
+        expected.getHeaderBuilder()
+                .setClusterId("local")
+                .setLeaderAddress("10.0.0.1:1")
+                .setFoundingId(fixture.admission.foundingId());
+        assertThat(status).isEqualTo(expected.build());
 
         var members = fixture.admin()
                 .listMembers(ListMembersRequest.getDefaultInstance())
@@ -381,7 +387,7 @@ class GrpcApiTest {
 
     @Test
     void aLinearizableReadWithoutQuorumFails() {
-        fixture.barrier = CompletableFuture.failedFuture(new NoQuorumException("nobody answers"));
+        fixture.barrier = CompletableFuture.failedFuture(new NoQuorumException("no quorum"));
         Throwable thrown =
                 catchThrowable(() -> fixture.discovery().discover(discover(Consistency.CONSISTENCY_LINEARIZABLE)));
         assertThat(GrpcErrorDetails.info(thrown).getReason()).isEqualTo("NO_QUORUM");

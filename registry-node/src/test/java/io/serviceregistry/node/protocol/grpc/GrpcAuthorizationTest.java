@@ -13,7 +13,6 @@ import io.grpc.Status;
 import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
-import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.xds.TestXdsClient;
 import io.serviceregistry.node.protocol.xds.XdsServer;
 import io.serviceregistry.node.testkit.AuthFixtures;
@@ -89,6 +88,8 @@ class GrpcAuthorizationTest {
             Undrain                   OPERATE   OVERRULE       NAMED      group { SERVICE selector: 'old' }
             ShiftTraffic              OPERATE   READ           NAMED      SERVICE selector: 'new' share_percent: 50
             SetQuota                  OPERATE   OVERRULE       BROAD      NS max_instances: 1000000
+            DeleteNamespace           ADMIN     OVERRULE       BROAD      namespace: 'unused'
+            DeleteNamespace           ADMIN     READ           BROAD      namespace: 'unused' dry_run: true
             ListUsage                 ANY_GRANT READ           LIST
             ListOverrides             OPERATE   READ           LIST
             ListOverrides             OPERATE   READ           LIST       NS
@@ -97,9 +98,10 @@ class GrpcAuthorizationTest {
             ListWeightOverrides       OPERATE   READ           LIST
             ListWeightOverrides       OPERATE   READ           LIST       NS
             ListConsumers             HISTORY   LOOK           NAMED      SERVICE
+            ListTopCallers            HISTORY   LOOK           BROAD
             GetDiagnostics            OPERATE   LOOK           BROAD
             ListHistory               HISTORY   READ           NAMED      SERVICE
-            Backup                    ADMIN     BACK_UP        BROAD
+            Backup                    BACKUP    BACK_UP        BROAD
             OpenSession               LOCK      LOCK           NAMED      NAME
             CloseSession              LOCK      LOCK           NAMED      NS session_id: $session
             AcquireLock               LOCK      LOCK           NAMED      NAME session_id: $session
@@ -130,6 +132,7 @@ class GrpcAuthorizationTest {
             WhoAmI                    NOTHING   LOOK           NONE
             DescribeSignOn            NOTHING   LOOK           NONE
             SetGrant                  ADMIN     GRANT          BROAD      who: 'jwt:ana'
+            RotateToken               ADMIN     GRANT          BROAD      who: 'token:absent' overlap_millis: 0
             RevokeGrant               ADMIN     GRANT          BROAD      who: 'jwt:ana'
             SetAccessMode             ADMIN     GRANT          BROAD      mode: ACCESS_MODE_CLOSED
             ListGrants                ADMIN     READ           BROAD
@@ -249,7 +252,7 @@ class GrpcAuthorizationTest {
                     public void onMessage(A message) {
                         outcome.complete(Map.entry(
                                 message instanceof KeepAliveResponse renewed && !renewed.hasHeader()
-                                        ? ApiErrors.name(renewed.getError())
+                                        ? renewed.getError().name().substring("ERROR_REASON_".length())
                                         : "OK",
                                 message instanceof ByteString bytes ? bytes.toStringUtf8() : message.toString()));
                     }

@@ -6,21 +6,10 @@ import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.serviceregistry.node.api.error.ClusterNotMirroredException;
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.api.error.InvalidPageTokenException;
-import io.serviceregistry.node.api.error.KeyValueDisabledException;
-import io.serviceregistry.node.api.error.NamespaceInUseException;
-import io.serviceregistry.node.api.error.NoSuchMemberException;
-import io.serviceregistry.node.api.error.NotFreshEnoughException;
-import io.serviceregistry.node.api.error.NotServingException;
-import io.serviceregistry.node.api.error.RemoteCheckFailedException;
-import io.serviceregistry.node.api.error.RevisionInFutureException;
-import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
-import io.serviceregistry.node.api.error.WrongClusterException;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
-import io.serviceregistry.node.api.view.NoSuchInstanceException;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.command.CommandPosition;
@@ -29,36 +18,22 @@ import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.mirror.LinkFailure;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
-import io.serviceregistry.node.replication.IndeterminateOutcomeException;
-import io.serviceregistry.node.replication.MembershipRejectedException;
-import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.replication.NotProposedException;
-import io.serviceregistry.node.testkit.RemoteSamples;
-import io.serviceregistry.node.watch.TooManyWatchesException;
-import io.serviceregistry.node.watch.WatchTooSlowException;
+import io.serviceregistry.node.testkit.ErrorSamples;
 import io.serviceregistry.proto.v1.ErrorReason;
-import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class GrpcErrorMapperTest {
-    /** Error reasons that the node never sends. A new reason must either be sent or be listed here with an explanation. */
-    private static final Set<ErrorReason> RESERVED = EnumSet.of(
-            ErrorReason.ERROR_REASON_UNSPECIFIED, // never sent
-            ErrorReason.UNRECOGNIZED); // added by the Protobuf code generator
-
     private static final CommandPosition POSITION = new CommandPosition(17, 23, 4, 1_000);
 
     @ParameterizedTest
@@ -107,8 +82,8 @@ class GrpcErrorMapperTest {
         "INTERNAL, INTERNAL, indeterminate, -1"
     })
     void mapsEachReasonToItsDocumentedStatus(String reason, Status.Code code, String outcome, int retryMillis) {
-        Throwable thrown = everyFailure().stream()
-                .filter(failure -> reasonOf(failure).name().equals("ERROR_REASON_" + reason))
+        Throwable thrown = ErrorSamples.all().stream()
+                .filter(failure -> reasonOf(failure).name().equals(reason))
                 .findFirst()
                 .orElseThrow();
 
@@ -130,10 +105,16 @@ class GrpcErrorMapperTest {
     }
 
     @Test
-    void everyReasonIsSentOrReserved() {
-        Set<ErrorReason> sent = EnumSet.copyOf(RESERVED);
-        everyFailure().forEach(failure -> sent.add(reasonOf(failure)));
-        assertThat(sent).containsExactlyInAnyOrder(ErrorReason.values());
+    void everyReasonHasASample() {
+        assertThat(ErrorSamples.all()).map(GrpcErrorMapperTest::reasonOf).containsOnly(ErrorCode.values());
+    }
+
+    @Test
+    void theTableHasTheReasonsOfTheSchema() {
+        assertThat(EnumSet.complementOf(EnumSet.of(ErrorReason.ERROR_REASON_UNSPECIFIED, ErrorReason.UNRECOGNIZED)))
+                .map(reason -> reason.name().substring("ERROR_REASON_".length()))
+                .containsExactlyElementsOf(
+                        Stream.of(ErrorCode.values()).map(ErrorCode::name).toList());
     }
 
     @ParameterizedTest
@@ -142,6 +123,7 @@ class GrpcErrorMapperTest {
         ErrorInfo info = GrpcErrorDetails.info(
                 GrpcErrorMapper.toStatus(new CommandRejectedException(POSITION, rejection, 99), CallKind.WRITE));
         assertThat(info.getReason()).isEqualTo(rejection.name());
+        assertThat(ErrorReason.forNumber(rejection.number())).hasToString("ERROR_REASON_" + rejection);
         assertThat(info.getMetadataMap())
                 .containsEntry("revision", "17")
                 .containsEntry("log_index", "23")
@@ -195,48 +177,13 @@ class GrpcErrorMapperTest {
         AuthorizedReadView from =
                 new AuthorizedReadView(new CatalogView(state.image()), OptionalLong.of(7), Permissions.NONE);
         InstanceKey key = InstanceKey.of("default", "payments", "i-1");
-        assertThat(GrpcErrorDetails.info(
-                                GrpcErrorMapper.toStatus(new NoSuchInstanceException(key, from), CallKind.READ))
+        assertThat(GrpcErrorDetails.info(GrpcErrorMapper.toStatus(from.instanceNotFound(key), CallKind.READ))
                         .getMetadataMap())
                 .containsExactlyInAnyOrderEntriesOf(Map.of("revision", "0", "log_index", "41", "age_millis", "7"));
     }
 
-    /** Returns one example of each exception that API operations throw. */
-    private static List<Throwable> everyFailure() {
-        List<Throwable> failures = new ArrayList<>(List.of(
-                new FieldValidationException("service", "", "1..255 bytes"),
-                new InvalidPageTokenException("namespace"),
-                new KeyValueDisabledException(),
-                new NoSuchMemberException("node_id n9: no such member"),
-                new MembershipRejectedException("n1 is the only member"),
-                new NoSuchInstanceException(InstanceKey.of("default", "payments", "i-1")),
-                new NotFreshEnoughException("too old"),
-                new TooManyWaitingReadsException(5),
-                new TooManyWatchesException(5),
-                new WatchTooSlowException(5),
-                new RevisionInFutureException(6, 5),
-                new NoQuorumException("nobody answers"),
-                new IndeterminateOutcomeException("the leader did not answer"),
-                ClusterNotMirroredException.unknownCluster("west"),
-                ClusterNotMirroredException.unknownNamespace("west", "shop"),
-                new WrongClusterException("shop", RemoteSamples.WEST, true),
-                new NamespaceInUseException("shop", Optional.empty()),
-                RemoteCheckFailedException.unreadable("west", new LinkFailure(LinkFailure.Kind.TLS, "another CA")),
-                new IllegalStateException("a bug")));
-        for (RejectionReason rejection : RejectionReason.values()) {
-            failures.add(new CommandRejectedException(POSITION, rejection, 1));
-        }
-        for (NotProposedException.Reason reason : NotProposedException.Reason.values()) {
-            failures.add(new NotProposedException(reason));
-        }
-        for (NotServingException.Reason reason : NotServingException.Reason.values()) {
-            failures.add(new NotServingException(reason, "not now"));
-        }
-        return failures;
-    }
-
-    private static ErrorReason reasonOf(Throwable thrown) {
-        return ApiErrors.describe(thrown).reason();
+    private static ErrorCode reasonOf(Throwable thrown) {
+        return ApiErrors.describe(thrown).code();
     }
 
     private static long millis(RetryInfo retry) {

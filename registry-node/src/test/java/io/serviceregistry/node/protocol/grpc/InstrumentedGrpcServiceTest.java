@@ -17,8 +17,10 @@ import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
 import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.proto.v1.AcquireLockRequest;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.GetInstanceRequest;
@@ -36,6 +38,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which call outcomes are reported for metrics, over a real connection. */
 class InstrumentedGrpcServiceTest {
@@ -110,6 +114,18 @@ class InstrumentedGrpcServiceTest {
         assertThat(recorded).containsExactly("grpc WatchLock closed OK");
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, answered", "1, closed"})
+    void recordsTheLatencyOfALockRequestOnlyIfItDoesNotWait(long waitMillis, String expected) {
+        assertThatThrownBy(() -> LockServiceGrpc.newBlockingStub(channel)
+                        .acquireLock(AcquireLockRequest.newBuilder()
+                                .setWaitMillis(waitMillis)
+                                .build()))
+                .isInstanceOf(StatusRuntimeException.class);
+
+        assertThat(recorded).containsExactly("grpc AcquireLock " + expected + " INVALID_FIELD");
+    }
+
     @Test
     void recordsACancelledStreamOnce() {
         ClientCall<WatchRequest, WatchResponse> call =
@@ -128,12 +144,12 @@ class InstrumentedGrpcServiceTest {
     private CallMetricsRecorder.OperationRecorder operation(String from, String operation) {
         return new CallMetricsRecorder.OperationRecorder() {
             @Override
-            public void onResponse(String outcome, long nanos) {
+            public void onResponse(ApiCaller caller, String outcome, long nanos, String traceparent) {
                 recorded.add(from + ' ' + operation + " answered " + outcome);
             }
 
             @Override
-            public void onStreamClosed(String outcome) {
+            public void onStreamClosed(ApiCaller caller, String outcome) {
                 recorded.add(from + ' ' + operation + " closed " + outcome);
             }
         };

@@ -39,7 +39,12 @@ final class InvalidRequestCases {
 
     /** Request fields that accept any value. */
     static final Set<String> UNCONSTRAINED = Set.of(
+            // A reason is cleaned and cut instead, so that it never prevents a deregistration.
+            "DeregisterRequest.reason",
+            "DeregisterRequest.crashed",
             "ListMembersRequest.without_status",
+            "DeleteNamespaceRequest.dry_run",
+            "DeleteNamespaceRequest.force",
             "DrainRequest.dry_run",
             "DrainRequest.if_available",
             "ShiftTrafficRequest.dry_run",
@@ -102,8 +107,11 @@ final class InvalidRequestCases {
             Map.entry(
                     "ExtendHoldRequest",
                     "request_id { client_id: 'c' sequence: 1 } service: 'payments' min_remaining_millis: 1000"),
+            Map.entry("DeleteNamespaceRequest", "request_id { client_id: 'c' sequence: 1 } namespace: 'shop'"),
             Map.entry("SetQuotaRequest", "request_id { client_id: 'c' sequence: 1 } max_instances: 5"),
-            Map.entry("DrainRequest", "request_id { client_id: 'c' sequence: 1 } group { zone: 'a' }"),
+            Map.entry(
+                    "DrainRequest",
+                    "request_id { client_id: 'c' sequence: 1 } group { namespace: 'default' zone: 'a' }"),
             Map.entry("UndrainRequest", "request_id { client_id: 'c' sequence: 1 } group { zone: 'a' }"),
             Map.entry(
                     "ShiftTrafficRequest",
@@ -112,6 +120,8 @@ final class InvalidRequestCases {
             Map.entry("WhoAmIRequest", ""),
             Map.entry("DescribeSignOnRequest", ""),
             Map.entry("SetGrantRequest", "request_id { client_id: 'c' sequence: 1 } who: 'jwt:ana'"),
+            Map.entry(
+                    "RotateTokenRequest", "request_id { client_id: 'c' sequence: 1 } who: 'token:a' overlap_millis: 0"),
             Map.entry("RevokeGrantRequest", "request_id { client_id: 'c' sequence: 1 } who: 'jwt:ana'"),
             Map.entry("ListGrantsRequest", ""),
             Map.entry("SetAccessModeRequest", "request_id { client_id: 'c' sequence: 1 } mode: ACCESS_MODE_CLOSED"),
@@ -133,6 +143,7 @@ final class InvalidRequestCases {
             Map.entry("TransactRequest", "request_id { client_id: 'c' sequence: 1 } writes { key: 'a' }"),
             Map.entry("ListMissingRightsRequest", ""),
             Map.entry("GetDiagnosticsRequest", ""),
+            Map.entry("ListTopCallersRequest", ""),
             Map.entry("ListConsumersRequest", "service: 'payments'"),
             Map.entry("ListRemotesRequest", ""),
             Map.entry(
@@ -159,6 +170,9 @@ final class InvalidRequestCases {
             RegisterRequest | instance.tags | instance { tags: 'a' tags: 'a b' } | instance.tags[1]
             RegisterRequest | instance.tags | instance { tags: '@129@' } | instance.tags[0]
             RegisterRequest | instance.tags | instance { *65(tags: 't#')* } | instance.tags
+            RegisterRequest | instance.exclusive_tags | instance { exclusive_tags: 'Primary' } | instance.exclusive_tags
+            RegisterRequest | instance.exclusive_tags | instance { *9(exclusive_tags: 't#')* } | instance.exclusive_tags
+            RegisterRequest | instance.withheld_tags | instance { withheld_tags: 'a b' } | instance.withheld_tags
             RegisterRequest | instance.zone | instance { zone: '@65@' } | instance.zone
             RegisterRequest | instance.zone | instance { zone: 'a/b' } | instance.zone
             RegisterRequest | instance.weight | instance { weight: 1000001 } | instance.weight
@@ -345,6 +359,12 @@ final class InvalidRequestCases {
             SetQuotaRequest | namespace | namespace: 'a b' | namespace
             SetQuotaRequest | max_instances | max_instances: 1099511627777 | max_instances
             SetQuotaRequest | max_size_bytes | max_size_bytes: 1099511627777 | max_size_bytes
+            DeleteNamespaceRequest | namespace | namespace: '' | namespace
+            DeleteNamespaceRequest | namespace | namespace: 'default' | namespace
+            DeleteNamespaceRequest | namespace | namespace: '*' | namespace
+            DeleteNamespaceRequest | namespace | namespace: 'a b' | namespace
+            DeleteNamespaceRequest | namespace | namespace: '_consul.shop' | namespace
+            DeleteNamespaceRequest | namespace | namespace: '_node' | namespace
             ListUsageRequest | page_size | page_size: 1001 | page_size
             ListUsageRequest | page_token | page_token: 'payments' | page token
             ReleaseHoldRequest | namespace | namespace: 'a b' | namespace
@@ -362,8 +382,9 @@ final class InvalidRequestCases {
             SetGrantRequest | who | who: 'jwt:reg_ana_@64@' | who
             SetGrantRequest | rules | *65(rules { verbs: VERB_DISCOVER service: 'a' })* | rules
             SetGrantRequest | rules.verbs | rules { service: 'a' } | rules[0].verbs
-            SetGrantRequest | rules.verbs | rules { verbs: 9 service: 'a' } | rules[0].verbs
+            SetGrantRequest | rules.verbs | rules { verbs: 99 service: 'a' } | rules[0].verbs
             SetGrantRequest | rules.verbs | rules { verbs: VERB_ADMIN service: 'a' } | rules[0].verbs
+            SetGrantRequest | rules.verbs | rules { verbs: VERB_BACKUP namespace: 'a' service: '*' } | rules[0].verbs
             SetGrantRequest | rules.namespace | rules { verbs: VERB_DISCOVER namespace: 'a*b' service: 'a' } | rules[0].namespace
             SetGrantRequest | rules.service | rules { verbs: VERB_DISCOVER } | rules[0].service
             SetGrantRequest | note | note: '@256@' | note
@@ -371,10 +392,15 @@ final class InvalidRequestCases {
             SetGrantRequest | expires_after_millis | expires_after_millis: 18446744073709551615 | expires_after_millis
             SetGrantRequest | token_hash | token_hash: '@64@' | token_hash
             SetGrantRequest | token_hash | who: 'token:a' token_hash: '@63@' | token_hash
+            RotateTokenRequest | who | who: 'jwt:ana' | who
+            RotateTokenRequest | token_hash | token_hash: '@63@' | token_hash
+            RotateTokenRequest | overlap_millis | overlap_millis: 18446744073709551615 | overlap_millis
+            RotateTokenRequest | expires_after_millis | expires_after_millis: 18446744073709551615 | expires_after_millis
             RevokeGrantRequest | who | who: 'ana' | who
             ListGrantsRequest | page_size | page_size: 101 | page_size
             ListGrantsRequest | page_token | page_token: 'x' | page token
             SetAccessModeRequest | mode | !mode | mode
+            ListTopCallersRequest | max_callers | max_callers: 1001 | max_callers
             ListConsumersRequest | namespace | namespace: 'a b' | namespace
             ListConsumersRequest | service | service: '*' | service
             ListConsumersRequest | page_size | page_size: 1001 | page_size

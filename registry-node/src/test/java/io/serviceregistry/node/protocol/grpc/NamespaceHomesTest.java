@@ -68,7 +68,6 @@ class NamespaceHomesTest {
 
     @Test
     void aWriteThatTheHomeOvertakesInTheLogIsRedirected() {
-        fixture.applyAsOperator();
         fixture.log.beforeNextWrite(() -> fixture.applyAsOperator(SET_HOME));
 
         assertRedirected(catchThrowable(() -> fixture.registration().register(register.build())));

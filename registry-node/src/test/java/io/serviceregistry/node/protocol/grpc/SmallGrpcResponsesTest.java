@@ -21,7 +21,6 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.FrozenClient;
-import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ResponseMemoryFixtures;
 import java.time.Duration;
@@ -119,7 +118,7 @@ class SmallGrpcResponsesTest {
 
         assertThat(rejected).isNotNull();
         assertThat(GrpcErrorDetails.info(rejected).getReason()).isEqualTo("OVERLOADED");
-        assertThat(GrpcErrorDetails.info(rejected).getMetadataMap()).doesNotContainValue(ApiErrors.NOT_APPLIED);
+        assertThat(GrpcErrorDetails.info(rejected).getMetadataMap()).doesNotContainValue("not_applied");
         assertThat(call(Int32Value.of(900)).getValue().size()).isEqualTo(900);
     }
 

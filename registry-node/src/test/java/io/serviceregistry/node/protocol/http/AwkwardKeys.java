@@ -12,7 +12,7 @@ public final class AwkwardKeys {
             "..",
             ".",
             "./a/.",
-            "a\\..\\b",
+            "a\\..\\b\\.",
             "zürich/€😀",
             "\uFFFD",
             "%FF",

@@ -4,12 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.serviceregistry.node.api.CatalogSources;
 import io.serviceregistry.node.api.RecordingWrites;
-import io.serviceregistry.node.api.cluster.Availability;
-import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
-import io.serviceregistry.node.api.cluster.DataSizeStatus;
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
-import io.serviceregistry.node.api.cluster.ReplicaSetStatus;
-import io.serviceregistry.node.api.cluster.StateVersion;
+import io.serviceregistry.node.api.cluster.NodeHealth;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.ApiCommandSubmitter;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
@@ -18,12 +13,9 @@ import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.request.RequestIdGenerator;
 import io.serviceregistry.node.config.section.LimitsConfig;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.net.listener.ListenerSettings;
-import io.serviceregistry.node.net.tls.NodeTlsStatus;
-import io.serviceregistry.node.replication.ConsensusView.Role;
-import io.serviceregistry.node.replication.suspension.Suspension;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import io.serviceregistry.node.testkit.NodeConfigs;
@@ -108,40 +100,8 @@ public final class HttpServerFixture implements AutoCloseable {
                         admission));
     }
 
-    public NodeStatusReport status() {
-        String notReady = readiness.notReadyReason().orElse("");
-        StateVersion state = StateVersion.of(log.views().current());
-        return new NodeStatusReport(
-                "n1",
-                Role.LEADER,
-                "n1",
-                state,
-                "1.2.3",
-                Availability.of(notReady.isEmpty()),
-                notReady,
-                7,
-                42,
-                0xabcL,
-                1,
-                2,
-                3,
-                List.of(),
-                4,
-                5,
-                6,
-                ConsistencyCheckStatus.NONE,
-                1,
-                2,
-                false,
-                NodeTlsStatus.OFF,
-                false,
-                false,
-                "",
-                "",
-                Suspension.NONE,
-                List.of(),
-                DataSizeStatus.UNKNOWN,
-                ReplicaSetStatus.NONE);
+    public NodeHealth health() {
+        return readiness.health();
     }
 
     public int port() {

@@ -8,19 +8,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.linecorp.armeria.common.HttpResponse;
 import io.serviceregistry.node.api.cluster.Availability;
-import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
-import io.serviceregistry.node.api.cluster.DataSizeStatus;
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
-import io.serviceregistry.node.api.cluster.ReplicaSetStatus;
-import io.serviceregistry.node.api.cluster.StateVersion;
+import io.serviceregistry.node.api.cluster.NodeHealth;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.config.section.LimitsConfig;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
-import io.serviceregistry.node.net.tls.NodeTlsStatus;
 import io.serviceregistry.node.replication.ConsensusView.Role;
-import io.serviceregistry.node.replication.suspension.Suspension;
 import io.serviceregistry.node.testkit.PlaintextFixtures;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -224,42 +218,13 @@ class HttpServerIntegrationTest {
                         new InetSocketAddress("127.0.0.1", port),
                         PlaintextFixtures.TLS,
                         PlaintextFixtures.quotas().clients()),
-                List.of(new NodeHealthRoutes(this::status, Optional::empty), own),
+                List.of(new NodeHealthRoutes(this::health, Optional::empty), own),
                 LIMITS,
                 CallMetricsRecorder.NONE);
     }
 
-    private NodeStatusReport status() {
-        return new NodeStatusReport(
-                "n1",
-                Role.FOLLOWER,
-                "n2",
-                new StateVersion(1, 2, 3),
-                "test",
-                Availability.of(notReady.isEmpty()),
-                notReady,
-                1,
-                2,
-                0,
-                0,
-                0,
-                0,
-                List.of(),
-                0,
-                0,
-                0,
-                new ConsistencyCheckStatus(0, 0, List.of(), Optional.empty()),
-                1,
-                1,
-                false,
-                NodeTlsStatus.OFF,
-                false,
-                false,
-                "",
-                "",
-                Suspension.NONE,
-                List.of(),
-                DataSizeStatus.UNKNOWN,
-                ReplicaSetStatus.NONE);
+    private NodeHealth health() {
+        return new NodeHealth(
+                "n1", Role.FOLLOWER, "n2", notReady.isEmpty() ? Availability.READY : Availability.NOT_READY, notReady);
     }
 }

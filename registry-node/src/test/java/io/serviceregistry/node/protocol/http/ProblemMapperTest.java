@@ -3,9 +3,9 @@ package io.serviceregistry.node.protocol.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.google.rpc.Code;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpHeaderNames;
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.error.NotServingException;
@@ -23,9 +23,6 @@ class ProblemMapperTest {
 
     @ParameterizedTest
     @CsvSource({
-        "OK, 200",
-        "CANCELLED, 499",
-        "UNKNOWN, 500",
         "INVALID_ARGUMENT, 400",
         "DEADLINE_EXCEEDED, 504",
         "NOT_FOUND, 404",
@@ -36,13 +33,11 @@ class ProblemMapperTest {
         "FAILED_PRECONDITION, 400",
         "ABORTED, 409",
         "OUT_OF_RANGE, 400",
-        "UNIMPLEMENTED, 501",
         "INTERNAL, 500",
-        "UNAVAILABLE, 503",
-        "DATA_LOSS, 500"
+        "UNAVAILABLE, 503"
     })
-    void mapsGrpcCodesToDocumentedHttpStatuses(Code code, int status) {
-        assertThat(ProblemMapper.status(code).code()).isEqualTo(status);
+    void mapsGrpcCodesToDocumentedHttpStatuses(ErrorCode.Status code, int status) {
+        assertThat(code.http()).isEqualTo(status);
     }
 
     @Test

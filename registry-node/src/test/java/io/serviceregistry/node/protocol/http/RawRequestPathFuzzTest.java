@@ -10,14 +10,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Fuzzes the escaping that is applied to a request target before Armeria parses it. */
 class RawRequestPathFuzzTest {
     @ParameterizedTest
-    @ValueSource(strings = {"/v1/services/a;b/..%2e%FF/%2E./?c=..", "/v1/agent/check/pass/a?note=100%;..#%0A"})
-    void escapedPathHasNoDoubleDotsOrSemicolons(String good) {
+    @ValueSource(
+            strings = {
+                "/v1/services/a;b/..%2e%FF/%2E./.%2F.;/.?c=..",
+                "/v1/kv/a\\.\\..%5C.",
+                "/v1/agent/check/pass/a?note=100%;..#%0A"
+            })
+    void escapedPathHasNoDotSegmentsOrSemicolons(String good) {
         ParserFuzzer.text(
                 getClass(),
                 good,
                 NeverThrown.class,
                 target -> assertThat(RawRequestPath.escape(target).split("\\?", 2)[0])
                         .doesNotContain(";")
-                        .doesNotContainPattern("(\\.|%2[Ee]){2}"));
+                        .doesNotContainPattern("(?i)([/\\\\]|%2F|%5C)(\\.|%2E){1,2}([/\\\\]|%2F|%5C|%3B|$)"));
     }
 }

@@ -12,7 +12,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.config.value.ProxyProtocolSources;
 import io.serviceregistry.node.config.value.TrustedProxies;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.testkit.LogCapture;
 import io.serviceregistry.node.testkit.NodeTlsFiles;
@@ -100,6 +100,14 @@ class SimpleClientsIntegrationTest {
     @AfterAll
     static void stop() throws InterruptedException {
         server.close(Duration.ZERO);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET /fixed", "GET /stream", "GET /missing"})
+    void theDateHasItsFixedLength(String request) throws IOException {
+        try (Socket socket = send(Transport.PLAIN, request + CLOSING)) {
+            assertThat(readAll(socket)).containsPattern("\r\nDate: \\w{3}, \\d\\d \\w{3} \\d{4} [\\d:]{8} GMT\r\n");
+        }
     }
 
     /** A node that ended the stream by closing its socket would answer the further bytes with a reset. */

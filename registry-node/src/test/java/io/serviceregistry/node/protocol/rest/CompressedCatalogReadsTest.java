@@ -4,6 +4,7 @@ import static io.serviceregistry.node.protocol.rest.RestServerFixture.PAYMENTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.protocol.http.GzipClient;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,6 @@ class CompressedCatalogReadsTest {
     @BeforeAll
     static void open() throws Exception {
         rest = RestServerFixture.open();
-        rest.node.applyAsOperator();
         for (int i = 0; i < 60; i++) {
             rest.register("payments", "p" + i, "ü".repeat(100));
             rest.register("s".repeat(60) + i, "a", "");
@@ -57,6 +57,11 @@ class CompressedCatalogReadsTest {
         assertThat(gzip.compressed()).isTrue();
         assertThat(gzip.body()).isEqualTo(plain.body());
         assertThat(gzip.headers().allValues("etag")).isEqualTo(plain.headers().allValues("etag"));
-        assertThat(gzip.headers().allValues("vary")).contains("origin", "Accept-Encoding");
+        var unchanged = rest.send(rest.request(path)
+                .header("if-none-match", plain.headers().firstValue("etag").orElseThrow()));
+        assertThat(unchanged.statusCode()).isEqualTo(304);
+        assertThat(List.of(gzip.headers(), plain.headers(), unchanged.headers()))
+                .allSatisfy(
+                        headers -> assertThat(headers.allValues("vary")).containsExactly("origin", "Accept-Encoding"));
     }
 }

@@ -18,7 +18,6 @@ class EmptyScopeGuardTest {
     @BeforeAll
     static void open() throws Exception {
         rest = RestServerFixture.open();
-        rest.node.applyAsOperator();
     }
 
     @AfterAll
@@ -38,6 +37,8 @@ class EmptyScopeGuardTest {
             selector    | 'service':'pay', 'selector':' '
             instance_id | 'service':'pay', 'instanceId':''
             instance_id | 'service':'pay', 'instance_id':' '
+            namespace   | 'namespace':'', 'zone':'a'
+            namespace   | 'namespace':'', 'service':'pay'
             service     | 'service':'', 'zone':'a'
             service     | 'service':' ', 'zone':'a'
             host        | 'service':'pay', 'instance_id':null, 'zone':null, 'host':'', 'selector':null

@@ -1,8 +1,8 @@
 package io.serviceregistry.node.protocol.rest;
 
-import io.serviceregistry.node.protocol.common.ApiErrors;
-import io.serviceregistry.node.protocol.http.ProblemMapper;
-import io.serviceregistry.proto.v1.ErrorReason;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.testkit.GeneratedFile;
 import io.serviceregistry.testkit.ReferenceTable;
 import java.util.LinkedHashMap;
@@ -14,30 +14,41 @@ class GeneratedErrorsTest {
     void theReferenceListsTheReasonsOfTheSchema() {
         ProtoComments comments = ProtoComments.load();
         Map<String, ReferenceTable> sections = new LinkedHashMap<>();
-        for (ErrorReason reason : ErrorReason.values()) {
-            if (reason == ErrorReason.ERROR_REASON_UNSPECIFIED || reason == ErrorReason.UNRECOGNIZED) {
-                continue;
-            }
-            var mapping = ApiErrors.statusMapping(reason);
-            String[] parts = comments.of("registry.v1.ErrorReason." + reason).split("Retry:", 2);
-            String retry = parts.length == 1 ? "no" : parts[1].replace(".", "");
-            int http = ProblemMapper.status(mapping.code()).code();
+        for (ErrorCode code : ErrorCode.values()) {
+            String[] parts =
+                    comments.of("registry.v1.ErrorReason.ERROR_REASON_" + code).split("Retry:", 2);
+            assertThat(parts.length > 1)
+                    .as("the comment of %s permits a retry", code)
+                    .isEqualTo(code.retry() != ErrorCode.Retry.NEVER);
             sections.computeIfAbsent(
-                            heading(mapping),
+                            heading(code),
                             heading ->
                                     new ReferenceTable("Reason", "gRPC and HTTP status", "Retry", "Cause and remedy"))
-                    .row("`" + ApiErrors.name(reason) + "`", "`" + mapping.code() + "`, " + http, retry, parts[0]);
+                    .row(
+                            "`" + code + "`",
+                            "`" + code.status() + "`, " + code.status().http(),
+                            retry(code),
+                            parts[0]);
         }
         StringBuilder text = new StringBuilder();
         sections.forEach((heading, table) -> text.append("\n## " + heading + "\n\n" + table));
         GeneratedFile.checkSection("docs/reference/errors.md", "reasons", text.toString());
     }
 
-    private static String heading(ApiErrors.StatusMapping mapping) {
-        if (mapping.indeterminate()) {
+    private static String retry(ErrorCode code) {
+        return switch (code.retry()) {
+            case NEVER -> "no";
+            case ANY_NODE -> "yes";
+            case LATER -> "later";
+            case ANOTHER_NODE, AVOID_NODE -> "another node";
+        };
+    }
+
+    private static String heading(ErrorCode code) {
+        if (code.outcome() == ErrorCode.Outcome.INDETERMINATE) {
             return "Unknown outcome";
         }
-        return switch (mapping.code()) {
+        return switch (code.status()) {
             case INVALID_ARGUMENT, OUT_OF_RANGE -> "Invalid requests";
             case NOT_FOUND -> "Missing objects";
             case UNAUTHENTICATED, PERMISSION_DENIED -> "Authentication and permissions";

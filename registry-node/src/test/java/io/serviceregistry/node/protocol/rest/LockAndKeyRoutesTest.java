@@ -8,9 +8,11 @@ import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.common.ChangeTopic;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.feed.TopicWaiters;
+import io.serviceregistry.node.net.limits.ParsedRequestPools;
 import io.serviceregistry.node.protocol.http.AwkwardKeys;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -25,9 +27,7 @@ class LockAndKeyRoutesTest {
     private final RestServerFixture rest = RestServerFixture.open();
     private final TopicWaiters waiters = rest.node.log.waiters();
 
-    LockAndKeyRoutesTest() throws Exception {
-        rest.node.applyAsOperator();
-    }
+    LockAndKeyRoutesTest() throws Exception {}
 
     @AfterEach
     void close() throws Exception {
@@ -44,6 +44,27 @@ class LockAndKeyRoutesTest {
 
         // The poll would time out after 10 s.
         await().atMost(Duration.ofSeconds(8)).until(() -> waiters.size() == 0);
+    }
+
+    @Test
+    void aWaitingRequestHoldsNoMemoryForLargeRequests() throws Exception {
+        rest.ok(acquire());
+        String session = rest.ok(rest.send("POST", NAMESPACE + "/sessions", "{\"name\": \"b\"}"))
+                .at("/session/id")
+                .asText();
+        String padded =
+                "{\"name\": \"a\", \"wait_millis\": 60000, \"session_id\": " + session + " ".repeat(100_000) + "}";
+
+        var waiting = rest.sendAsync(rest.request(NAMESPACE + "/locks/acquire")
+                .header("content-type", "application/json")
+                .POST(BodyPublishers.ofString(padded)));
+
+        await().until(() -> waiters.size() == 1);
+        await().atMost(Duration.ofSeconds(5))
+                .ignoreExceptions()
+                .untilAsserted(
+                        () -> ParsedRequestPools.fill(rest.listener.quota()).close());
+        assertThat(waiting).isNotDone();
     }
 
     @Test

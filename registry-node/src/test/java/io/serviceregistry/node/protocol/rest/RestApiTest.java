@@ -4,7 +4,7 @@ import static io.serviceregistry.node.protocol.rest.RestServerFixture.PAYMENTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.replication.NotProposedException;
@@ -62,8 +62,6 @@ class RestApiTest {
                 {"instance": {"key": {"instance_id": "i-1"}, "endpoints": [{"uri": "http://10.0.0.7:8080"}],
                   "checks": [{"name": "ready", "probe": {"kind": "http", "headers": {"Authorization": "s3cret"}}}]}}
                 """;
-        rest.problem(rest.send("POST", PAYMENTS + "/instances", probed), 400, "FEATURE_LEVEL_TOO_LOW");
-        rest.node.applyAsOperator();
         rest.ok(rest.send("POST", PAYMENTS + "/instances", probed));
         JsonNode checks = rest.ok(rest.get(I1)).at("/instance/spec/checks");
         assertThat(checks.toString())
@@ -137,14 +135,20 @@ class RestApiTest {
     }
 
     @Test
+    void namesTheFeatureLevelThatARequestNeeds() throws Exception {
+        rest.node.log.failWith(new FeatureLevelRequiredException(14, 13));
+
+        JsonNode tooLow = rest.problem(
+                rest.send("PUT", PAYMENTS + "/override", "{\"status\": \"down\"}"), 400, "FEATURE_LEVEL_TOO_LOW");
+
+        assertThat(tooLow.at("/particulars/required_level").asText()).isEqualTo("14");
+        assertThat(tooLow.at("/particulars/feature_level").asText()).isEqualTo("13");
+    }
+
+    @Test
     void setsStatusOverridesOfServicesAndZones() throws Exception {
         rest.register("i-1");
         String zone = "/v1/namespaces/default/zones/zone-a/override";
-        JsonNode tooLow = rest.problem(rest.send("PUT", zone, "{\"status\": \"down\"}"), 400, "FEATURE_LEVEL_TOO_LOW");
-        assertThat(tooLow.at("/particulars/required_level").asText()).isEqualTo("2");
-        assertThat(tooLow.at("/particulars/feature_level").asText()).isEqualTo("1");
-
-        rest.node.log.change(registry -> registry.apply(new RaiseFeatureLevel(registry.term(), 2)));
         rest.ok(rest.send("PUT", PAYMENTS + "/override", "{\"status\": \"draining\", \"owner\": \"me\"}"));
         rest.ok(rest.send("PUT", zone, "{\"status\": \"down\", \"expires_after_millis\": 60000}"));
         JsonNode override = rest.ok(rest.get(I1)).at("/instance/override");

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.serviceregistry.node.config.section.WebUiConfig;
 import io.serviceregistry.node.config.value.NodeTlsMode;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.metrics.CallMetricsRecorder;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.protocol.grpc.InProcessGrpcInvoker;

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.simple;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -7,6 +8,9 @@ import io.serviceregistry.node.api.RecordingWrites;
 import io.serviceregistry.node.protocol.http.HttpServerFixture;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.replication.NotProposedException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.Collections;
@@ -31,7 +35,7 @@ class InvalidSimpleApiRequestsTest {
     @BeforeEach
     void open() throws Exception {
         http = HttpServerFixture.open(fixture ->
-                new SimpleApiRoutes(fixture.registrations(), fixture.discovery(), fixture::status, new Random(1)));
+                new SimpleApiRoutes(fixture.registrations(), fixture.discovery(), fixture::health, new Random(1)));
     }
 
     @AfterEach
@@ -164,7 +168,8 @@ class InvalidSimpleApiRequestsTest {
         HttpResponse<String> response = http.send(http.request("/register").POST(BodyPublishers.ofByteArray(latin1)));
         assertField(response, "body");
         assertThat(http.json(response).get("detail").asText())
-                .startsWith("body: byte 0xE4 in line 2 (expected: text in UTF-8, or in the charset that");
+                .startsWith("body: line 2, column ")
+                .contains("UTF-8");
     }
 
     @Test
@@ -178,13 +183,30 @@ class InvalidSimpleApiRequestsTest {
     }
 
     @Test
-    void rejectsOversizedBody() throws Exception {
-        HttpResponse<String> response = http.send(http.request("/register")
-                .expectContinue(true)
-                .POST(BodyPublishers.ofString("{\"service\":\"" + "x".repeat(10 << 20) + "\"}")));
-        assertThat(response.statusCode()).isEqualTo(413);
-        assertThat(http.json(response).get("reason").asText()).isEqualTo("REQUEST_ENTITY_TOO_LARGE");
+    void rejectsOversizedBodyBeforeItIsSent() throws Exception {
+        try (Socket socket = announce(10 << 20)) {
+            assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+                    .startsWith("HTTP/1.1 413 ")
+                    .contains("REQUEST_ENTITY_TOO_LARGE");
+        }
         assertNothingSubmitted();
+    }
+
+    @Test
+    void asksForABodyWithinTheLimit() throws Exception {
+        try (Socket socket = announce(2_000)) {
+            assertThat(socket.getInputStream().readNBytes(13)).asString(UTF_8).isEqualTo("HTTP/1.1 100 ");
+        }
+    }
+
+    /** Uses a socket, because the HTTP client of Java 17 waits forever if a server responds without asking for the body. */
+    private Socket announce(int bodyBytes) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), http.port());
+        socket.setSoTimeout(20_000);
+        String head =
+                "POST /register HTTP/1.1\r\nHost: 127.0.0.1\r\nExpect: 100-continue\r\nContent-Length: " + bodyBytes;
+        socket.getOutputStream().write((head + "\r\n\r\n").getBytes(UTF_8));
+        return socket;
     }
 
     @ParameterizedTest

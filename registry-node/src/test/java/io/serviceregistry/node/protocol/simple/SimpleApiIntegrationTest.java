@@ -50,7 +50,7 @@ class SimpleApiIntegrationTest {
     @BeforeEach
     void open() throws Exception {
         http = HttpServerFixture.open(fixture ->
-                new SimpleApiRoutes(fixture.registrations(), fixture.discovery(), fixture::status, new Random(1)));
+                new SimpleApiRoutes(fixture.registrations(), fixture.discovery(), fixture::health, new Random(1)));
     }
 
     @AfterEach
@@ -146,7 +146,7 @@ class SimpleApiIntegrationTest {
         /** A page of another origin can send a form-typed body without a CORS preflight. */
         @Test
         void rejectsCrossOriginRegistration() throws Exception {
-            HttpRoutes small = new SimpleApiRoutes(http.registrations(), http.discovery(), http::status, new Random(1));
+            HttpRoutes small = new SimpleApiRoutes(http.registrations(), http.discovery(), http::health, new Random(1));
             try (HttpServerFixture guarded = HttpServerFixture.open(fixture -> server -> {
                 new CrossOriginPolicy(
                                 ClusterConfigs.withHttpAddresses("127.0.0.2:7501"),
@@ -180,12 +180,12 @@ class SimpleApiIntegrationTest {
                     .isEqualTo(Map.of("version", "1.10", "build", "12345678901234567890", "canary", "true"));
         }
 
-        /** Covers the encodings that Windows editors and shells use. Only the last one has to be declared in the content type. */
+        /** Covers the encodings that Windows editors and shells use. */
         @ParameterizedTest
-        @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "windows-1252"})
-        void decodesTheDetectedOrDeclaredCharset(String encoding) throws Exception {
+        @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+        void readsUtf8AndUtf16(String encoding) throws Exception {
             String text = "{\"service\":\"a\",\"address\":\"h:1\",\"metadata\":{\"owner\":\"Müller €\"}}";
-            for (String mark : encoding.equals("windows-1252") ? List.of("") : List.of("", "\uFEFF")) {
+            for (String mark : List.of("", "\uFEFF")) {
                 assertThat(http.send(http.request("/register")
                                         .header("content-type", "application/json; charset=" + encoding)
                                         .POST(BodyPublishers.ofByteArray((mark + text).getBytes(encoding))))
@@ -281,13 +281,12 @@ class SimpleApiIntegrationTest {
         }
 
         @Test
-        void byNameAndAddressIsIdempotent() throws Exception {
+        void byNameAndAddressFailsIfNothingIsRemoved() throws Exception {
             http.send("POST", "/register", BILLING);
-            for (int times = 0; times < 2; times++) {
-                HttpResponse<String> response = http.send("POST", "/deregister", BILLING);
-                assertThat(response.statusCode()).isEqualTo(200);
-                assertThat(response.body()).isEqualTo("Service billing deregistered.");
-            }
+            HttpResponse<String> response = http.send("POST", "/deregister", BILLING);
+            assertThat(response.statusCode()).isEqualTo(200);
+            assertThat(response.body()).isEqualTo("Service billing deregistered.");
+            assertProblem(http.send("POST", "/deregister", BILLING), 404, "INSTANCE_NOT_FOUND", "no such instance");
             assertThat(((DeregisterInstance) http.log.lastCommand()).leaseId()).isZero();
         }
 

@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.xds;
 
 import static io.serviceregistry.node.protocol.xds.TestXdsClient.EDS;
 import static io.serviceregistry.node.protocol.xds.TestXdsClient.LDS;
+import static io.serviceregistry.node.testkit.ErrorConditions.errorCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,13 +13,13 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.MethodDescriptor;
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.net.tls.ClientCertificateIdentity;
 import io.serviceregistry.node.protocol.common.BidiStreamMethod;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
-import io.serviceregistry.node.watch.TooManyWatchesException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -79,7 +80,7 @@ class XdsCallIntegrationTest {
         resume.complete(null);
 
         assertThat(calls.get(2).awaitError())
-                .isInstanceOf(TooManyWatchesException.class)
+                .has(errorCode(ErrorCode.TOO_MANY_WATCHES))
                 .hasMessageStartingWith("xDS requests use their memory limit");
         calls.forEach(call -> call.listener.onClose());
         FakeCall later = new FakeCall(null);

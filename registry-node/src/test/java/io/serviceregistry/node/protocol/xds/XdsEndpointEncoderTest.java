@@ -102,7 +102,7 @@ class XdsEndpointEncoderTest {
                 .toArray(InstanceView[]::new);
 
         assertThat(localities(encode("orders~near", mostlyExpired)))
-                .containsExactly("0 b/weight-1 1", "0 own/weight-1-preserved 4");
+                .containsExactly("0 b/weight-1 1", "1 own/weight-1-preserved 4");
     }
 
     @Test

@@ -95,6 +95,15 @@ class RaftConfigurationFileTest {
         assertThat(afterRestart()).isEqualTo(grown.build());
     }
 
+    @Test
+    void ratisCannotRestoreTheVotersOfAnEarlierBootstrap() throws IOException {
+        Path initialVoters = Files.write(stored.resolveSibling("raft-meta.bootstrap"), new byte[1]);
+
+        file.recover(false, new StorageRepairRecorder(group));
+
+        assertThat(initialVoters).doesNotExist();
+    }
+
     private void writeAsRatis(long index) throws IOException {
         Files.write(stored, configuration(index).toByteArray());
         file.afterWrite(configuration(index));

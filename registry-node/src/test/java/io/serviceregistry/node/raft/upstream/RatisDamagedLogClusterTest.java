@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A server starts without entries that it has acknowledged, although the corruption policy is EXCEPTION.
  *
- * <p><b>Version.</b> Ratis 3.3.0.
+ * <p><b>Version.</b> Ratis 3.3.1.
  *
  * <p><b>Steps.</b> n1 acknowledges entries 0 to 3 and shuts down. Either flip one bit in the length of entry 2, which is in the open
  * segment, or delete the first segment. Start n1 again.

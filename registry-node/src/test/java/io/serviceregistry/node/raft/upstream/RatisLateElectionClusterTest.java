@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A follower needs up to twice the maximum election timeout to detect a dead leader.
  *
- * <p><b>Version.</b> Ratis 3.3.0.
+ * <p><b>Version.</b> Ratis 3.3.1.
  *
  * <p><b>Steps.</b> Set the minimum and maximum election timeouts to 1 s. Send heartbeats during the first 0.2 s of the follower's timer,
  * then stop.

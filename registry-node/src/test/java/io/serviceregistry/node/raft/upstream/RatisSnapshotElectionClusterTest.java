@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * After installing a snapshot, a follower can run an election with the configuration from before the snapshot.
  *
- * <p><b>Version.</b> Ratis 3.3.0.
+ * <p><b>Version.</b> Ratis 3.3.1.
  *
  * <p><b>Steps.</b> n1 is a candidate in {n1, n2, n3} and waits for votes. Leader n2 sends a snapshot in one chunk, with the configuration
  * {n1, n2, n4}. n1 installs it, and starts an election before the handler returns. The test calls {@code startLeaderElection} in place of

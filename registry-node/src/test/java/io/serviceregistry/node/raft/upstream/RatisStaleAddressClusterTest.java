@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A server keeps the first address of a member, even after the member was removed and added with another address.
  *
- * <p><b>Version.</b> Ratis 3.3.0.
+ * <p><b>Version.</b> Ratis 3.3.1.
  *
  * <p><b>Steps.</b> n1 receives configuration entries that add n4, remove it, and add it with a new address. Then n1 starts an election.
  *

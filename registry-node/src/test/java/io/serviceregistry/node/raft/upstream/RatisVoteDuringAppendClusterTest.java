@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A follower acknowledges an entry after it has voted for a candidate that lacks the entry.
  *
- * <p><b>Version.</b> Ratis 3.3.0.
+ * <p><b>Version.</b> Ratis 3.3.1.
  *
  * <p><b>Steps.</b> n1 is a candidate of term 1 and waits for votes. n2 wins that term and sends an entry. After n1 has checked the term
  * of that request, n3 requests a vote for term 2 with a log that lacks the entry.

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.api.cluster.PeerStatusSource;
 import io.serviceregistry.node.config.cluster.ReplicasConfig;
 import io.serviceregistry.node.config.value.HostPort;
-import io.serviceregistry.node.mapper.NodeStatusMapper;
 import io.serviceregistry.node.replication.suspension.Suspension;
 import io.serviceregistry.node.replication.suspension.SuspensionCause;
 import io.serviceregistry.node.replication.suspension.SuspensionEvidence.ReplicaCount;
@@ -113,12 +112,10 @@ class ReplicaDirectoryTest {
     void aLeaderThatNoReplicaReachesHandsOverToAFollowerThatOneReaches() {
         ReplicaDirectory directory = new ReplicaDirectory(1, shortages::add, clock);
         List<String> transfers = new ArrayList<>();
-        PeerStatusSource peers = (id, timeout) ->
-                CompletableFuture.completedFuture(NodeStatusMapper.fromSchema(StatusResponse.newBuilder()
-                        .setReady(true)
-                        .setStateDigest("0")
-                        .addAllReplicas(id.equals("n3") ? List.of(report(0)) : List.of())
-                        .build()));
+        PeerStatusSource peers = (id, timeout) -> CompletableFuture.completedFuture(StatusResponse.newBuilder()
+                .setReady(true)
+                .addAllReplicas(id.equals("n3") ? List.of(report(0)) : List.of())
+                .build());
         var monitor = new ReplicaReachabilityMonitor(
                 new ManualConsensus("n1", "n1", "n2", "n3").becomeLeader(1), directory, peers, transfers::add, clock);
         tickAfter(Duration.ofSeconds(1), directory, 0);

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.grpc.Status;
-import io.serviceregistry.node.api.cluster.ReplicaReport;
 import io.serviceregistry.node.config.cluster.ReplicasConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.consumer.ConsumerRange;
 import io.serviceregistry.node.consumer.NodeConsumerReport;
-import io.serviceregistry.node.mapper.NodeStatusMapper;
 import io.serviceregistry.node.peer.PeerConsumerMapper;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualClock;
@@ -61,8 +59,8 @@ class ReplicaGrpcServiceTest {
                     .setLeaderId("n2")
                     .setLogIndex(10));
     private final Queue<Runnable> feeds = new ArrayBlockingQueue<>(1);
-    private final ReplicaGrpcService service = new ReplicaGrpcService(
-            new FeedingVoter().source(), directory, queries, () -> NodeStatusMapper.fromSchema(own.build()), feed -> {
+    private final ReplicaGrpcService service =
+            new ReplicaGrpcService(new FeedingVoter().source(), directory, queries, () -> own.build(), feed -> {
                 if (!feeds.offer(feed)) {
                     throw new RejectedExecutionException();
                 }
@@ -94,7 +92,7 @@ class ReplicaGrpcServiceTest {
         send(request(R1).setStatus(ReplicaStatus.newBuilder().setNodeId(R2).setLogIndex(index)));
 
         assertThat(directory.status().reports())
-                .extracting(ReplicaReport::nodeId, ReplicaReport::lagEntries)
+                .extracting(ReplicaStatus::getNodeId, ReplicaStatus::getLagEntries)
                 .containsExactly(tuple(R1, lag));
     }
 
@@ -135,7 +133,7 @@ class ReplicaGrpcServiceTest {
 
         assertThat(directory.addresses()).isEmpty();
         assertThat(directory.status().reports())
-                .extracting(ReplicaReport::notReadyReason)
+                .extracting(ReplicaStatus::getNotReadyReason)
                 .containsExactly("no report for 7 s");
     }
 

@@ -18,38 +18,38 @@ class ReplicaLevelLimitTest {
     @Test
     void anOlderReplicaHoldsTheLevelUntilItIsUpgraded() {
         listenLongEnough();
-        report("1.2.0+87071f55");
-        assertThat(limit.automaticLimit(12)).isEqualTo(12);
-        assertThat(limit.findObstacle(13).orElseThrow()).startsWith("replica:r1 supports only feature level 12");
+        report("1.3.0+08294ccb");
+        assertThat(limit.automaticLimit(13)).isEqualTo(13);
+        assertThat(limit.findObstacle(14).orElseThrow()).startsWith("replica:r1 supports only feature level 13");
 
-        report("1.3.0-SNAPSHOT+3f9c2ab1");
+        report("2.0.0-SNAPSHOT+3f9c2ab1");
 
-        assertThat(limit.automaticLimit(12)).isEqualTo(13);
-        assertThat(limit.findObstacle(13)).isEmpty();
+        assertThat(limit.automaticLimit(13)).isEqualTo(14);
+        assertThat(limit.findObstacle(14)).isEmpty();
     }
 
     @Test
     void aDeadReplicaHoldsTheLevelForALimitedTimeAndNeverAgainstAnOperator() {
         listenLongEnough();
-        report("1.2.0");
+        report("1.3.0");
         pass(Duration.ofMinutes(1));
-        assertThat(limit.automaticLimit(12)).isEqualTo(12);
-        assertThat(limit.findObstacle(13)).isEmpty();
+        assertThat(limit.automaticLimit(13)).isEqualTo(13);
+        assertThat(limit.findObstacle(14)).isEmpty();
 
         pass(ReplicaDirectory.RETENTION);
 
-        assertThat(limit.automaticLimit(12)).isGreaterThan(12);
+        assertThat(limit.automaticLimit(13)).isGreaterThan(13);
     }
 
     @Test
     void aRestartedVoterWaitsForTheReportsOfReplicasUnlessItsClusterIsNew() {
         pass(Duration.ofMinutes(1));
-        assertThat(limit.automaticLimit(12)).isEqualTo(12);
-        assertThat(limit.automaticLimit(FeatureLevel.FIRST)).isGreaterThan(12);
+        assertThat(limit.automaticLimit(13)).isEqualTo(13);
+        assertThat(limit.automaticLimit(FeatureLevel.FIRST)).isGreaterThan(13);
 
         listenLongEnough();
 
-        assertThat(limit.automaticLimit(12)).isGreaterThan(12);
+        assertThat(limit.automaticLimit(13)).isGreaterThan(13);
     }
 
     @Test

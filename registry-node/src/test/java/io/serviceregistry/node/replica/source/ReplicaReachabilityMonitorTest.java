@@ -3,7 +3,6 @@ package io.serviceregistry.node.replica.source;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.api.cluster.PeerStatusSource;
-import io.serviceregistry.node.mapper.NodeStatusMapper;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualConsensus;
 import io.serviceregistry.proto.v1.ReplicaStatus;
@@ -53,8 +52,7 @@ class ReplicaReachabilityMonitorTest {
         clock.advance(Duration.ofMinutes(1));
         directory.tick();
         List<String> transfers = new ArrayList<>();
-        PeerStatusSource peers =
-                (id, timeout) -> CompletableFuture.completedFuture(NodeStatusMapper.fromSchema(follower.build()));
+        PeerStatusSource peers = (id, timeout) -> CompletableFuture.completedFuture(follower.build());
         new ReplicaReachabilityMonitor(consensus, directory, peers, transfers::add, clock).tick();
         return transfers;
     }

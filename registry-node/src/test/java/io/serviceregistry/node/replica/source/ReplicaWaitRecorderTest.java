@@ -33,7 +33,7 @@ class ReplicaWaitRecorderTest {
 
     @Test
     void aVoterThatWasDownForAnHourWaitsFiveMinutesForItsReplica() {
-        startAt(FeatureLevel.REMEMBERED_REPLICAS);
+        start();
         serve(1);
         clock.advance(Duration.ofHours(1));
 
@@ -44,7 +44,7 @@ class ReplicaWaitRecorderTest {
 
     @Test
     void repeatedRestartsShareOneWait() {
-        startAt(FeatureLevel.REMEMBERED_REPLICAS);
+        start();
         serve(1);
 
         int suspended = 0;
@@ -59,7 +59,7 @@ class ReplicaWaitRecorderTest {
 
     @Test
     void aReturningReplicaRenewsTheWholeWait() {
-        startAt(FeatureLevel.REMEMBERED_REPLICAS);
+        start();
         serve(1);
         suspendedSecondsOf(200);
         serve(1);
@@ -71,7 +71,7 @@ class ReplicaWaitRecorderTest {
 
     @Test
     void aRestoredClusterWaitsForTheReplicasOfItsBackup() {
-        startAt(FeatureLevel.REMEMBERED_REPLICAS);
+        start();
         serve(1);
         state = new RegistryState(BackupRestorer.of(state.image()));
 
@@ -82,7 +82,7 @@ class ReplicaWaitRecorderTest {
 
     @Test
     void onlyTheFirstReportOfAReplicaIsWritten() {
-        startAt(FeatureLevel.REMEMBERED_REPLICAS);
+        start();
         assertThat(suspendedSecondsOf(60)).isZero();
 
         serve(600);
@@ -91,20 +91,8 @@ class ReplicaWaitRecorderTest {
     }
 
     @Test
-    void nothingIsWrittenUntilTheUpgradeIsFinalized() {
-        startAt(FeatureLevel.REMEMBERED_REPLICAS - 1);
-        serve(5);
-        assertThat(proposed).isEmpty();
-
-        apply(new RaiseFeatureLevel(term, FeatureLevel.REMEMBERED_REPLICAS));
-        serve(1);
-
-        assertThat(proposed).hasSize(1);
-    }
-
-    @Test
     void aLostProposalIsRepeatedAfterASecond() {
-        startAt(FeatureLevel.REMEMBERED_REPLICAS);
+        start();
         report();
 
         assertThat(recorder.dueCommands(view(), 0)).hasSize(1);
@@ -116,7 +104,7 @@ class ReplicaWaitRecorderTest {
 
     @Test
     void aCommandFromAnEarlierTermDoesNotEndTheWait() {
-        startAt(FeatureLevel.REMEMBERED_REPLICAS);
+        start();
         serve(1);
         restart();
 
@@ -126,9 +114,9 @@ class ReplicaWaitRecorderTest {
         assertThat(suspendedSecondsOf(10)).isEqualTo(10);
     }
 
-    private void startAt(int level) {
+    private void start() {
         restart();
-        apply(new RaiseFeatureLevel(term, level));
+        apply(new RaiseFeatureLevel(term, FeatureLevel.NEWEST));
     }
 
     private void restart() {

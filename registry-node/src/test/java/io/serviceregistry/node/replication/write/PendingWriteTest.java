@@ -178,16 +178,6 @@ class PendingWriteTest {
             write.fail(Reason.DEADLINE_PASSED);
 
             assertThat(write.onIndeterminate()).isFalse();
-            assertThat(write.onRateLimited()).isFalse();
-        }
-
-        @Test
-        void leavesTheRetryOfARateLimitedWriteToTheNodeThatForwardedIt() {
-            PendingWrite write = write(WriteFixtures.withRequestId("i-1", 1), true);
-            write.tryStartAttempt();
-
-            assertThat(write.onRateLimited()).isFalse();
-            assertThat(failureOf(write)).isInstanceOf(NotProposedException.class);
         }
 
         private static boolean isRetried(LoggedCommand command, boolean forwarded) {

@@ -6,7 +6,6 @@ import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.cluster.AdoptSettings;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
@@ -14,7 +13,6 @@ import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.ClusterSettings;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.state.StateImage;
@@ -219,6 +217,29 @@ class ProposerTest {
         }
 
         @Test
+        void canRunAloneUntilTheirCommandIsApplied() {
+            RecordingTask other = new RecordingTask();
+            other.due = List.of(new EndDue(1));
+            task.due = List.of(TASK_COMMAND);
+            task.runsAlone = true;
+            proposer = proposer(ClusterSettings.DEFAULT, other, task);
+            lead();
+            clock.advance(TICK);
+            offered(WritePriority.REGISTRATION, new Barrier());
+            runRound();
+            assertThat(log.lastCommands()).containsExactly(TASK_COMMAND);
+            assertThat(other.polls).isZero();
+            log.commit();
+
+            task.due = List.of();
+            task.runsAlone = false;
+            clock.advance(TICK);
+            runRound();
+
+            assertThat(log.lastCommands()).containsExactly(new Barrier(), new EndDue(1));
+        }
+
+        @Test
         void arePolledAtTermStartAndOncePerTick() {
             consensus.becomeLeader(1);
             for (int i = 0; i < 100; i++) {
@@ -381,13 +402,8 @@ class ProposerTest {
     }
 
     @Test
-    void addsTheWallClockTimeOnlyToCommandsAndOnlyIfAllNodesCanReadIt() {
+    void addsTheWallClockTimeOnlyToCommands() {
         lead();
-        offered(WritePriority.DUTY, new RaiseFeatureLevel(1, FeatureLevel.ACCESS_CONTROL));
-        runRound();
-        assertThat(lastEntry().wallMillis()).isZero();
-        log.commit();
-
         offered(WritePriority.REGISTRATION, new Barrier());
         runRound();
         assertThat(lastEntry().wallMillis()).isEqualTo(WALL_MILLIS);
@@ -679,13 +695,13 @@ class ProposerTest {
         return proposer(settings, task);
     }
 
-    private Proposer proposer(ClusterSettings settings, LeaderTask only) {
+    private Proposer proposer(ClusterSettings settings, LeaderTask... tasks) {
         return new Proposer(
                 log,
                 consensus,
                 log.views(),
                 queues,
-                List.of(only),
+                List.of(tasks),
                 WriteBatchConfig.of(TICK, WriteQueueLimits.DEFAULT, settings),
                 () -> WALL_MILLIS,
                 Runnable::run,
@@ -701,6 +717,7 @@ class ProposerTest {
         private boolean goesOnUntrusted;
         private boolean hasMore;
         private boolean delaysWrites;
+        private boolean runsAlone;
         private CatalogView seen = new CatalogView(StateImage.empty());
         private long seenMillis;
 
@@ -731,6 +748,11 @@ class ProposerTest {
         @Override
         public boolean delaysWrites(CatalogView view) {
             return delaysWrites;
+        }
+
+        @Override
+        public boolean runsAlone(CatalogView view) {
+            return runsAlone;
         }
 
         @Override

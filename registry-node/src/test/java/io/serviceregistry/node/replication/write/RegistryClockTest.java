@@ -2,8 +2,6 @@ package io.serviceregistry.node.replication.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.replication.suspension.Suspension;
 import io.serviceregistry.node.replication.suspension.SuspensionCause;
 import io.serviceregistry.node.testkit.ManualClock;
@@ -100,7 +98,6 @@ class RegistryClockTest {
     @Test
     void replacementsThatRegisterDuringASuspensionPreventSelfPreservation() {
         StateMachineDriver registry = StateMachineDriver.started();
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
         ExpirySuspension suspension = new ExpirySuspension(Duration.ofSeconds(5));
         RegistryClock suspended = new RegistryClock(TICK_NANOS, suspension);
         suspended.start(registry.timeMillis(), 0);

@@ -22,6 +22,7 @@ import io.serviceregistry.node.core.kv.KeyTransaction;
 import io.serviceregistry.node.core.lock.AcquireLock;
 import io.serviceregistry.node.core.lock.CloseSession;
 import io.serviceregistry.node.core.lock.OpenSession;
+import io.serviceregistry.node.core.lock.ReleaseLock;
 import io.serviceregistry.node.core.lock.SessionSpec;
 import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -100,6 +101,9 @@ class WriteCostTest {
         putKeys(3, session);
 
         assertThat(cost(new CloseSession("default", session)).rows()).isEqualTo(4);
+        assertThat(cost(new ReleaseLock(new QualifiedName("default", "lock"), session))
+                        .rows())
+                .isEqualTo(4);
     }
 
     @Test
@@ -135,12 +139,6 @@ class WriteCostTest {
 
         assertThat(keyCost(KeyOperation.Type.DELETE_PREFIX, 100).kind()).isEqualTo(WriteCost.Kind.HEAVY);
         assertThat(keyCost(KeyOperation.Type.DELETE_PREFIX, 5_000).kind()).isEqualTo(WriteCost.Kind.LARGE_KEY_WRITE);
-    }
-
-    @Test
-    void aHeavyCommandThatIsExemptFromPausesStillObeysTheRateLimit() {
-        assertThat(new WriteCost(WriteCost.Kind.LARGE_KEY_WRITE, 5_000).asLight())
-                .isEqualTo(new WriteCost(WriteCost.Kind.LARGE_KEY_WRITE, LIMIT));
     }
 
     private long openSession() {

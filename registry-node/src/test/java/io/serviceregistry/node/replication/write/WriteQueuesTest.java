@@ -41,6 +41,24 @@ class WriteQueuesTest {
     }
 
     @Test
+    void waitsForMoreWritesOnlyWhileRoundsAreLarge() {
+        WriteQueues large = new WriteQueues(new WriteQueueLimits(100, 1 << 20), () -> 0);
+        assertThat(large.linger()).isZero();
+
+        for (int i = 0; i < 64; i++) {
+            large.offer(write(WritePriority.REGISTRATION, 10));
+        }
+        large.take(100, 1_000, cost -> true);
+        assertThat(large.linger()).hasMillis(1);
+
+        for (int round = 0; round < 3; round++) {
+            large.offer(write(WritePriority.REGISTRATION, 10));
+            large.take(100, 1_000, cost -> true);
+        }
+        assertThat(large.linger()).isZero();
+    }
+
+    @Test
     void boundsAQueueByBytes() {
         offered(WritePriority.RENEWAL, 1 << 19);
 

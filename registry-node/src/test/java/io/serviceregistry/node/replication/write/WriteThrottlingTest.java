@@ -58,7 +58,7 @@ class WriteThrottlingTest {
     @BeforeEach
     void lead() {
         consensus.becomeLeader(1);
-        var unused = submit(WritePriority.LEAVE, new RaiseFeatureLevel(1, FeatureLevel.KEY_VALUE));
+        var unused = submit(WritePriority.LEAVE, new RaiseFeatureLevel(1, FeatureLevel.NEWEST));
         runFor(10);
     }
 
@@ -119,21 +119,7 @@ class WriteThrottlingTest {
     }
 
     @Test
-    void aWriteThatAnOlderNodeMayHaveForwardedWaitsOnlyBriefly() {
-        var unused = Stream.generate(() -> write(Type.SET, LARGEST)).limit(20).toList();
-        runFor(300);
-
-        var forwarded = writes.submitForwarded(new ForwardedCommand(
-                WritePriority.KEY_VALUE, LoggedCommand.internal(transaction(Type.SET, LARGEST)), TIMEOUT));
-        runFor(120);
-
-        assertThat(forwarded)
-                .isCompletedWithValue(new ForwardedOutcome(null, NotProposedException.Reason.KEY_WRITE_RATE_LIMIT));
-    }
-
-    @Test
-    void afterTheUpgradeAForwardedWriteWaitsForTheRateLimit() {
-        log.apply(0, new RaiseFeatureLevel(1, FeatureLevel.SEPARATE_FORWARDING));
+    void aForwardedWriteWaitsForTheRateLimit() {
         var unused = Stream.generate(() -> write(Type.SET, LARGEST)).limit(20).toList();
         runFor(300);
 
@@ -182,15 +168,10 @@ class WriteThrottlingTest {
         runFor(10);
 
         var renewal = renew();
-        var ofOlderNode = writes.submitForwarded(new ForwardedCommand(
-                WritePriority.KEY_VALUE,
-                LoggedCommand.internal(transaction(Type.CHECK_PREFIX_UNCHANGED, ByteValue.EMPTY)),
-                TIMEOUT));
         runFor(500);
 
         assertThat(first).isCompleted();
         assertThat(renewal).isCompleted();
-        assertThat(ofOlderNode).isCompletedWithValueMatching(outcome -> outcome.result() != null);
         assertThat(second).isNotDone();
         runFor(200);
         assertThat(second).isCompleted();
@@ -230,25 +211,7 @@ class WriteThrottlingTest {
     }
 
     @Test
-    void aFollowerRetriesAWriteThatAnOlderLeaderHasRateLimited() {
-        consensus.becomeFollower("n2", 2);
-        var write = write(Type.SET, ByteValue.EMPTY);
-        for (int attempt = 0; attempt < 6; attempt++) {
-            runFor(50);
-            assertThat(write).isNotDone();
-            peers.forwards()
-                    .get(attempt)
-                    .response()
-                    .complete(List.of(new ForwardedOutcome(null, NotProposedException.Reason.KEY_WRITE_RATE_LIMIT)));
-        }
-        runFor(10);
-
-        assertThat(write).isCompletedExceptionally();
-    }
-
-    @Test
-    void afterTheUpgradeAFollowerDoesNotRetryARateLimitedWrite() {
-        log.apply(0, new RaiseFeatureLevel(1, FeatureLevel.SEPARATE_FORWARDING));
+    void aFollowerDoesNotRetryARateLimitedWrite() {
         consensus.becomeFollower("n2", 2);
         var write = write(Type.SET, ByteValue.EMPTY);
         writes.runOnce();

@@ -10,7 +10,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
-import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -23,13 +22,13 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.Future;
+import io.serviceregistry.cli.agent.api.AgentListener;
 import io.serviceregistry.cli.agent.consul.ConsulRequestException;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulReply;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulUpstream;
 import io.serviceregistry.cli.agent.consul.upstream.UpstreamExchange;
 import io.serviceregistry.cli.agent.consul.upstream.UpstreamRequest;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -93,7 +92,7 @@ final class ConsulProxyConnection extends SimpleChannelInboundHandler<HttpObject
                     if (failure == null) {
                         respond(given);
                     } else {
-                        onError(failure);
+                        server.listener.closeAfterError(channel, failure);
                     }
                 },
                 channel.eventLoop());
@@ -118,15 +117,14 @@ final class ConsulProxyConnection extends SimpleChannelInboundHandler<HttpObject
     @Override
     public void channelActive(ChannelHandlerContext context) {
         enter(Phase.IDLE);
-        if (++server.connections > ConsulProxyServer.MAX_CONNECTIONS) {
-            reject(429, "The agent accepts at most " + ConsulProxyServer.MAX_CONNECTIONS + " connections");
+        if (server.listener.hasTooManyConnections()) {
+            reject(429, "The agent accepts at most " + AgentListener.MAX_CONNECTIONS + " connections");
             var unused = channel.close();
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        server.connections--;
         enter(Phase.CLOSING);
         if (timer != null) {
             timer.cancel(false);
@@ -182,7 +180,7 @@ final class ConsulProxyConnection extends SimpleChannelInboundHandler<HttpObject
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        onError(cause);
+        server.listener.closeAfterError(channel, cause);
     }
 
     @Override
@@ -313,12 +311,5 @@ final class ConsulProxyConnection extends SimpleChannelInboundHandler<HttpObject
                             next == Phase.IDLE ? IDLE_TIMEOUT_SECONDS : REQUEST_TIMEOUT_SECONDS,
                             TimeUnit.SECONDS);
         }
-    }
-
-    private void onError(Throwable cause) {
-        if (!(cause instanceof IOException || cause instanceof PrematureChannelClosureException)) {
-            server.log.accept("Closed a connection to the Consul API after an error: " + cause);
-        }
-        var unused = channel.close();
     }
 }

@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.serviceregistry.cli.agent.api.AgentListenAddresses;
 import io.serviceregistry.cli.agent.api.BrowserRequestGuard;
 import io.serviceregistry.cli.agent.consul.ConsulAgent;
+import io.serviceregistry.cli.agent.consul.ConsulNamespaceAgents;
 import io.serviceregistry.cli.agent.consul.ConsulRequestException;
 import io.serviceregistry.cli.agent.consul.config.AgentCheckDefinition;
 import io.serviceregistry.cli.agent.consul.config.AgentServiceDefinition;
@@ -22,6 +23,7 @@ import io.serviceregistry.cli.agent.consul.upstream.ConsulUpstream;
 import io.serviceregistry.cli.agent.consul.upstream.UpstreamRequest;
 import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.client.CheckStatus;
+import io.serviceregistry.internal.consul.ConsulHeaders;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -89,10 +91,11 @@ final class ConsulProxyRoutes {
         BrowserRequestGuard.findBrowserEvidence(addresses, headers).ifPresent(reason -> {
             throw new ConsulRequestException(403, "Permission denied: " + reason);
         });
-        if (headers.containsValue("Via", ConsulUpstream.VIA, false)) {
+        if (headers.containsValue("Via", ConsulHeaders.AGENT_VIA, false)) {
             throw new ConsulRequestException(502, "This address belongs to an agent, not to a node of the registry");
         }
-        RequestTarget target = RequestTarget.parse(request.uri());
+        RequestTarget target =
+                RequestTarget.parse(request.uri()).withDefaultNamespace(headers.get(ConsulHeaders.NAMESPACE, ""));
         String path = target.path();
         if (path.equals("/")) { // health checks and start-up scripts probe this page
             connection.respond(new ConsulReply(200, "Consul Agent"));
@@ -101,6 +104,10 @@ final class ConsulProxyRoutes {
         if (!CONSUL_PATH.matcher(path).matches() || DOT_SEGMENT.matcher(path).find()) {
             throw new ConsulRequestException(404, "No such path in the Consul API");
         }
+        ConsulHeaders.findUnsupportedScope(name -> target.parameters(name).toList(), headers::getAll)
+                .ifPresent(error -> {
+                    throw new ConsulRequestException(400, error);
+                });
         ConsulCredential caller = agent.credential(token(target, headers));
         Matcher write = LOCAL_WRITE.matcher(path);
         if (write.matches()) {
@@ -138,33 +145,44 @@ final class ConsulProxyRoutes {
 
     private CompletableFuture<ConsulReply> write(
             String operation, String id, RequestTarget target, byte[] body, ConsulCredential caller) {
+        ConsulNamespaceAgents agents = agent.namespaces();
+        String namespace = target.namespace();
         return switch (operation) {
             case "service/register" -> {
-                AgentServiceDefinition service = AgentServiceDefinition.read(fields(body));
+                ConsulFields fields = fields(body);
+                String selected = fields.namespace(namespace);
+                AgentServiceDefinition service = AgentServiceDefinition.read(fields);
                 boolean replace = target.findParameter("replace-existing-checks")
                         .filter(value -> !value.equals("false"))
                         .isPresent();
-                yield agent.write(writes -> writes.register(service, replace, caller));
+                yield agents.register(selected, writes -> writes.register(service, replace, caller));
             }
             case "check/register" -> {
-                AgentCheckDefinition check = AgentCheckDefinition.read(fields(body));
-                yield agent.write(writes -> writes.registerCheck(check, caller));
+                ConsulFields fields = fields(body);
+                String selected = fields.namespace(namespace);
+                AgentCheckDefinition check = AgentCheckDefinition.read(fields);
+                yield agents.changeService(
+                        check.serviceId().isEmpty() ? "" : selected,
+                        check.serviceId(),
+                        writes -> writes.registerCheck(check, caller));
             }
-            case "service/deregister" -> agent.write(writes -> writes.deregister(id, caller));
-            case "check/deregister" -> agent.write(writes -> writes.deregisterCheck(id, caller));
-            case "check/pass" -> agent.report(id, CheckStatus.PASSING, target.parameter("note"), caller);
-            case "check/warn" -> agent.report(id, CheckStatus.WARNING, target.parameter("note"), caller);
-            case "check/fail" -> agent.report(id, CheckStatus.CRITICAL, target.parameter("note"), caller);
+            case "service/deregister" -> agents.changeService(namespace, id, writes -> writes.deregister(id, caller));
+            case "check/deregister" ->
+                agents.changeCheck(namespace, id, owner -> owner.write(writes -> writes.deregisterCheck(id, caller)));
+            case "check/pass" -> report(namespace, id, CheckStatus.PASSING, target.parameter("note"), caller);
+            case "check/warn" -> report(namespace, id, CheckStatus.WARNING, target.parameter("note"), caller);
+            case "check/fail" -> report(namespace, id, CheckStatus.CRITICAL, target.parameter("note"), caller);
             case "check/update" -> {
                 ConsulFields update = fields(body);
                 CheckStatus status = update.find("status")
                         .orElseThrow(() -> new ConsulRequestException(400, "Invalid check status: ''"))
                         .status();
-                yield agent.report(id, status, update.text("output"), caller);
+                yield report(namespace, id, status, update.text("output"), caller);
             }
             case "maintenance", "service/maintenance" -> {
                 String reason = isEnabled(target.parameter("enable")) ? target.parameter("reason") : null;
-                yield agent.write(writes -> writes.setMaintenance(id, reason, caller));
+                yield agents.changeService(
+                        id.isEmpty() ? "" : namespace, id, writes -> writes.setMaintenance(id, reason, caller));
             }
             case "reload" -> agent.reload();
             case "leave" ->
@@ -178,6 +196,11 @@ final class ConsulProxyRoutes {
                 throw new ConsulRequestException(
                         403, "Permission denied: only the agent reports the health of its node");
         };
+    }
+
+    private CompletableFuture<ConsulReply> report(
+            String namespace, String id, CheckStatus status, String output, ConsulCredential caller) {
+        return agent.namespaces().changeCheck(namespace, id, owner -> owner.report(id, status, output, caller));
     }
 
     /** Returns true for a write by GET that no web page can have sent: a page cannot set the user agent without a preflight. */

@@ -22,15 +22,8 @@ public record AgentServiceDefinition(
 
     /** Reads a service with its checks, or throws a {@link DefinitionException}. */
     public static AgentServiceDefinition read(ConsulFields service) {
-        String name = service.text("name");
-        if (name.isBlank()) {
-            throw service.error("Missing service name");
-        }
-        var given = ConsulServiceDefinition.read(
-                service,
-                name,
-                field -> service.error("Connect is not supported: remove kind, proxy and connect from the service"),
-                service::error);
+        var given = ConsulServiceDefinition.readForAgent(service);
+        String name = given.name();
         String id = given.id();
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
@@ -45,24 +38,23 @@ public record AgentServiceDefinition(
         given.taggedAddresses()
                 .forEach((key, at) ->
                         tagged.putObject(key).put("Address", at.address()).put("Port", at.port()));
-        // Omitted if empty, because nodes of earlier releases reject these fields.
         given.ports()
                 .forEach(each -> json.withArrayProperty("Ports")
                         .addObject()
                         .put("Name", each.name())
                         .put("Port", each.port())
                         .put("Default", each.isDefault()));
+        if (!given.socketPath().isEmpty()) {
+            json.put("SocketPath", given.socketPath());
+        }
         if (!given.locality().equals(ConsulServiceDefinition.Locality.NONE)) {
             json.putObject("Locality")
                     .put("Region", given.locality().region())
                     .put("Zone", given.locality().zone());
         }
-        ConsulFields weights = service.object("weights");
         if (service.has("weights")) {
-            json.putObject("Weights")
-                    .put("Passing", weights.number("passing", 1))
-                    .put("Warning", weights.number("warning", 1));
-            weights.rejectUnread();
+            json.putObject("Weights").put("Passing", given.passingWeight()).put("Warning", given.warningWeight());
+            service.object("weights").rejectUnread();
         }
         AgentServiceDefinition definition =
                 new AgentServiceDefinition(id, name, json, checksOf(service, id, name), service.text("token"));

@@ -4,7 +4,7 @@ import io.netty.util.NetUtil;
 import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.cli.definition.YamlOrJsonParser;
 import io.serviceregistry.cli.definition.YamlValue;
-import io.serviceregistry.cli.text.UserTextFileReader;
+import io.serviceregistry.internal.file.TextFileReader;
 import java.io.IOException;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,8 +40,14 @@ public final class ConsulAgentConfig {
     private static final Pattern AUTOMATIC_ADDRESS =
             Pattern.compile("|0\\.0\\.0\\.0|\\[?::]?|\\{\\{\\s*GetPrivateIP\\s*}}");
 
-    private final Map<String, AgentServiceDefinition> services = new LinkedHashMap<>();
-    private final Map<String, AgentCheckDefinition> checks = new LinkedHashMap<>();
+    /** The services and checks of one namespace, by id. */
+    private record Definitions(Map<String, AgentServiceDefinition> services, Map<String, AgentCheckDefinition> checks) {
+        Definitions() {
+            this(new LinkedHashMap<>(), new LinkedHashMap<>());
+        }
+    }
+
+    private final Map<String, Definitions> namespaces = new TreeMap<>();
     private final Map<String, String> nodeMeta = new TreeMap<>();
     private final Map<String, String> taggedAddresses = new TreeMap<>();
     private final Map<String, YamlValue> settings = new HashMap<>();
@@ -61,7 +68,7 @@ public final class ConsulAgentConfig {
         for (Path path : paths) {
             for (Path file : filesOf(path)) {
                 try {
-                    config.add(file, UserTextFileReader.read(file));
+                    config.add(file, TextFileReader.read(file));
                 } catch (IOException e) {
                     throw unreadable(file, e);
                 }
@@ -79,12 +86,31 @@ public final class ConsulAgentConfig {
     }
 
     public Collection<AgentServiceDefinition> services() {
-        return services.values();
+        return namespaces.values().stream()
+                .flatMap(each -> each.services().values().stream())
+                .toList();
+    }
+
+    /** Returns the services of a namespace, which is empty for the default one. */
+    public Collection<AgentServiceDefinition> services(String namespace) {
+        return namespaces.getOrDefault(namespace, new Definitions()).services().values();
+    }
+
+    /** Returns the namespaces that have a definition. */
+    public Set<String> namespaces() {
+        return namespaces.keySet();
     }
 
     /** Returns all checks, including those within services. */
     public Collection<AgentCheckDefinition> checks() {
-        return checks.values();
+        return namespaces.values().stream()
+                .flatMap(each -> each.checks().values().stream())
+                .toList();
+    }
+
+    /** Returns the checks of a namespace. Those of the node are in the default one. */
+    public Collection<AgentCheckDefinition> checks(String namespace) {
+        return namespaces.getOrDefault(namespace, new Definitions()).checks().values();
     }
 
     /** Returns {@code node_name}, or an empty string. */
@@ -183,23 +209,32 @@ public final class ConsulAgentConfig {
                     "has a name at the top level, like the body of an API request (expected: within service or check)");
         }
         for (ConsulFields fields : root.objects("service", "services")) {
+            Definitions defined = definitionsIn(fields.namespace(""));
             AgentServiceDefinition service = AgentServiceDefinition.read(fields);
-            AgentServiceDefinition replaced = services.put(service.id(), service);
+            AgentServiceDefinition replaced = defined.services().put(service.id(), service);
             if (replaced != null) {
-                replaced.checks().forEach(check -> checks.remove(check.id(), check));
+                replaced.checks().forEach(check -> defined.checks().remove(check.id(), check));
                 warnings.add(fields.error("replaces an earlier " + service + "; give each one its own id")
                         .getMessage());
             }
-            service.checks().forEach(check -> add(fields, check));
+            service.checks().forEach(check -> add(defined, fields, check));
         }
-        root.objects("check", "checks").forEach(fields -> add(fields, AgentCheckDefinition.read(fields)));
+        for (ConsulFields fields : root.objects("check", "checks")) {
+            String namespace = fields.namespace("");
+            AgentCheckDefinition check = AgentCheckDefinition.read(fields);
+            add(definitionsIn(check.serviceId().isEmpty() ? "" : namespace), fields, check);
+        }
         addSettings(root);
         checkTls.add(file, root);
         ignored.addUnread(file, root);
     }
 
-    private void add(ConsulFields source, AgentCheckDefinition check) {
-        if (checks.put(check.id(), check) != null) {
+    private Definitions definitionsIn(String namespace) {
+        return namespaces.computeIfAbsent(namespace, absent -> new Definitions());
+    }
+
+    private void add(Definitions defined, ConsulFields source, AgentCheckDefinition check) {
+        if (defined.checks().put(check.id(), check) != null) {
             warnings.add(source.error("replaces an earlier " + check + "; give each one its own id")
                     .getMessage());
         }
@@ -244,9 +279,11 @@ public final class ConsulAgentConfig {
         if (!wanAddress.isEmpty()) {
             taggedAddresses.put("wan", wanAddress);
         }
-        for (AgentCheckDefinition check : checks.values()) {
-            if (!check.serviceId().isEmpty() && !services.containsKey(check.serviceId())) {
-                warnings.add(check + " belongs to the service " + check.serviceId() + ", which no file defines");
+        for (Definitions defined : namespaces.values()) {
+            for (AgentCheckDefinition check : defined.checks().values()) {
+                if (!check.serviceId().isEmpty() && !defined.services().containsKey(check.serviceId())) {
+                    warnings.add(check + " belongs to the service " + check.serviceId() + ", which no file defines");
+                }
             }
         }
     }

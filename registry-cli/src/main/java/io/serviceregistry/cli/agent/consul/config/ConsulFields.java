@@ -12,6 +12,7 @@ import io.serviceregistry.cli.definition.YamlOrJsonParser;
 import io.serviceregistry.cli.definition.YamlValue;
 import io.serviceregistry.cli.text.SecretRedactor;
 import io.serviceregistry.internal.GoDurationSyntax;
+import io.serviceregistry.internal.consul.ConsulHeaders;
 import io.serviceregistry.internal.consul.ConsulObject;
 import java.time.Duration;
 import java.util.HashMap;
@@ -90,6 +91,15 @@ public final class ConsulFields implements ConsulObject {
                 // Longer than any process runs, and still a valid number of nanoseconds.
                 .map(millis -> Math.min(millis, Duration.ofDays(36_500).toMillis()))
                 .orElse(0L);
+    }
+
+    /** Returns the namespace of this definition, or else the given one. The result is empty for the default namespace. */
+    public String namespace(String otherwise) {
+        String namespace = ConsulHeaders.selectNamespace(Stream.of(text("namespace"), otherwise));
+        ConsulHeaders.findInvalidNamespace(namespace).ifPresent(message -> {
+            throw error(message);
+        });
+        return namespace;
     }
 
     /** Returns the items of a list field. A single value is one item, and a repeated field adds its items. */
@@ -203,8 +213,30 @@ public final class ConsulFields implements ConsulObject {
         }
     }
 
-    DefinitionException error(String message) {
+    @Override
+    public SortedMap<String, List<String>> textLists(String name) {
+        SortedMap<String, List<String>> map = new TreeMap<>();
+        object(name)
+                .entries()
+                .forEach((key, values) -> map.put(
+                        key,
+                        values.list(MAX_ITEMS).stream().map(YamlValue::text).toList()));
+        return map;
+    }
+
+    @Override
+    public boolean isInFile() {
+        return !location.equals(REQUEST);
+    }
+
+    @Override
+    public DefinitionException error(String message) {
         return new DefinitionException(location, message);
+    }
+
+    @Override
+    public DefinitionException invalid(String field, String value, String expected) {
+        return YamlValue.of(location, field, value).invalid(expected);
     }
 
     /** Returns the object as JSON in which every scalar is a string. */

@@ -2,9 +2,9 @@ package io.serviceregistry.cli.agent.consul.upstream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.serviceregistry.cli.text.UserTextFileReader;
 import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.internal.TokenExtractor;
+import io.serviceregistry.internal.file.TextFileReader;
 import io.serviceregistry.internal.tls.PemCertificateReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,8 +51,7 @@ public final class AgentIdentity {
     public void reloadToken() {
         try {
             if (tokenFile != null) {
-                token = TokenExtractor.findIn(UserTextFileReader.read(tokenFile))
-                        .orElse(token);
+                token = TokenExtractor.findIn(TextFileReader.read(tokenFile)).orElse(token);
             }
         } catch (IOException ignored) {
             // The file may be in the middle of being replaced.

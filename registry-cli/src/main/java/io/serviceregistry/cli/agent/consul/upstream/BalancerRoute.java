@@ -4,96 +4,68 @@ import static io.serviceregistry.cli.agent.consul.upstream.UpstreamAddresses.por
 import static io.serviceregistry.cli.agent.consul.upstream.UpstreamAddresses.withPort;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Finds the Consul API at the host of a configured gRPC address that is not a member's own: a load balancer, a port mapping or a replica.
- * The nodes do not know that host's ports, so two are probed. The first has the same distance from the configured port as the node's Consul
- * port has from its gRPC port. The second is the node's Consul port itself. It is only the second choice, because it leads past a load
- * balancer that shares its host with the node.
+ * Only the port that the node behind that address reports is probed. The nodes cannot know any other, so the user must configure it.
  *
- * <p>The probes run in the background, and the route changes only in {@link #update} and {@link #applySearch}. Confined to one thread.
+ * <p>The probe runs in the background, and the route changes only in {@link #update} and {@link #applyProbe}. Confined to one thread.
  */
 final class BalancerRoute {
     /** Covers the first TLS handshake of a cold JVM. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
-    private enum Certainty {
-        /** No port has responded, or the node's gRPC port is not known yet. */
-        NONE,
-        SECOND_CHOICE,
-        FIRST_CHOICE
-    }
-
-    private record Target(String address, Certainty certainty) {
-        boolean isConfirmed() {
-            return certainty != Certainty.NONE;
-        }
-    }
-
     private final String grpcAddress;
-    private Target target = new Target("", Certainty.NONE);
-    private CompletableFuture<Target> search = CompletableFuture.completedFuture(target);
+    /** The address of the latest probe, or empty before the first one. */
+    private String probed = "";
+    /** The last address at which a probe has succeeded, or empty. */
+    private String confirmed = "";
+
+    private CompletableFuture<Boolean> probeResult = CompletableFuture.completedFuture(false);
+    private boolean probeFailed;
 
     BalancerRoute(String grpcAddress) {
         this.grpcAddress = grpcAddress;
     }
 
-    /** Returns the last known address of the Consul API, which is a guess unless it {@link #isConfirmed}. */
+    /** Returns the address of the Consul API, or empty if no probe has confirmed one. */
     Optional<String> findAddress() {
-        return Optional.of(target.address()).filter(address -> !address.isEmpty());
+        return Optional.of(confirmed).filter(address -> !address.isEmpty());
     }
 
-    boolean isConfirmed() {
-        return target.isConfirmed();
+    /** Returns the address of the latest probe, if a probe has failed and none has succeeded. */
+    Optional<String> findFailedAddress() {
+        return probeFailed && confirmed.isEmpty() ? Optional.of(probed) : Optional.empty();
     }
 
-    /** Completes when the latest search ends, with true if an address is confirmed. */
-    CompletableFuture<Boolean> searchResult() {
-        return search.thenApply(Target::isConfirmed);
+    /** Completes when the latest probe ends, with true if it has succeeded. */
+    CompletableFuture<Boolean> probeResult() {
+        return probeResult;
     }
 
-    /** Returns true if a search has confirmed an address that the route does not use yet. */
+    /** Returns true if a probe has confirmed an address that the route does not use yet. */
     boolean hasNewAddress() {
-        Target found = search.getNow(target);
-        return found.isConfirmed() && !found.equals(target);
+        return probeResult.getNow(false) && !probed.equals(confirmed);
     }
 
-    /** Uses the result of the latest search, if that has ended. */
-    void applySearch() {
-        target = search.getNow(target);
-    }
-
-    /** Starts a search from the advertised addresses of the node that has responded at the configured address, unless one is running. */
-    void update(String nodeGrpc, String nodeConsul, ConsulApiProbe probe) {
-        if (search.isDone() && UpstreamAddresses.isValid(nodeConsul)) {
-            applySearch();
-            search = startSearch(nodeGrpc, nodeConsul, probe);
+    /** Uses the result of the latest probe, if that has ended. */
+    void applyProbe() {
+        if (probeResult.isDone() && !probed.isEmpty()) {
+            probeFailed = !probeResult.join();
+            confirmed = probeFailed ? confirmed : probed;
         }
     }
 
-    private CompletableFuture<Target> startSearch(String nodeGrpc, String nodeConsul, ConsulApiProbe probe) {
-        String second = withPort(grpcAddress, portOf(nodeConsul));
-        Target fallback = isConfirmed() ? target : new Target(second, Certainty.NONE);
-        if (!UpstreamAddresses.isValid(nodeGrpc)) {
-            return CompletableFuture.completedFuture(fallback);
+    /** Probes the port of the Consul address that the node has reported, unless that port is confirmed or a probe is running. */
+    void update(String nodeConsul, ConsulApiProbe probe) {
+        if (probeResult.isDone() && UpstreamAddresses.isValid(nodeConsul)) {
+            applyProbe();
+            probed = withPort(grpcAddress, portOf(nodeConsul));
+            probeResult = probed.equals(confirmed)
+                    ? CompletableFuture.completedFuture(true)
+                    : probe.responds(probed, PROBE_TIMEOUT);
         }
-        String first = withPort(grpcAddress, portOf(grpcAddress) + portOf(nodeConsul) - portOf(nodeGrpc));
-        if (isConfirmedAt(first)) {
-            return CompletableFuture.completedFuture(new Target(first, Certainty.FIRST_CHOICE));
-        }
-        // Once a first choice has responded, a failure of the load balancer is no reason to go past it.
-        boolean onlyFirst =
-                target.certainty() == Certainty.FIRST_CHOICE || second.equals(first) || isConfirmedAt(second);
-        return probe.findFirst(onlyFirst ? List.of(first) : List.of(first, second), PROBE_TIMEOUT)
-                .thenApply(found -> found.map(address -> new Target(
-                                address, address.equals(first) ? Certainty.FIRST_CHOICE : Certainty.SECOND_CHOICE))
-                        .orElse(fallback));
-    }
-
-    private boolean isConfirmedAt(String address) {
-        return isConfirmed() && address.equals(target.address());
     }
 }

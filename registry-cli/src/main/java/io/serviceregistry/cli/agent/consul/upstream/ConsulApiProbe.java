@@ -1,12 +1,10 @@
 package io.serviceregistry.cli.agent.consul.upstream;
 
 import io.netty.handler.codec.http.HttpMethod;
-import io.serviceregistry.client.AccessMode;
-import io.serviceregistry.client.Member;
-import io.serviceregistry.client.NodeStatus;
+import io.serviceregistry.proto.v1.AccessMode;
+import io.serviceregistry.proto.v1.Member;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -16,23 +14,15 @@ record ConsulApiProbe(ConsulUpstream upstream, UpstreamAddresses addresses, List
     /** The response of a node that knows no leader, with or without access control. */
     private static final String NO_LEADER = "\"\"";
 
-    /** Completes with the first address that responds, even without a leader. An address is contacted only after those before it have failed. */
-    CompletableFuture<Optional<String>> findFirst(List<String> candidates, Duration timeout) {
-        CompletableFuture<Optional<String>> result = CompletableFuture.completedFuture(Optional.empty());
-        for (String address : candidates) {
-            List<UpstreamNode> nodes = addresses.resolve(address); // blocks, so it must not run on the event loop
-            result = result.thenCompose(found -> found.isPresent()
-                    ? CompletableFuture.completedFuture(found)
-                    : anyResponds(nodes, timeout, this::isOfThisCluster)
-                            .thenApply(ok -> ok ? Optional.of(address) : Optional.empty()));
-        }
-        return result;
+    /** Completes with true if one IP address of the host leads to a node of this cluster, even to one without a leader. */
+    CompletableFuture<Boolean> responds(String address, Duration timeout) {
+        return anyResponds(address, timeout, this::isOfThisCluster);
     }
 
     /** Completes with true if one IP address of the host leads to a node that knows a leader. A node that is cut off knows none. */
     CompletableFuture<Boolean> hasLeader(String address, Duration timeout) {
         return anyResponds(
-                addresses.resolve(address),
+                address,
                 timeout,
                 reply -> isOfThisCluster(reply) && !reply.body().strip().equals(NO_LEADER));
     }
@@ -46,11 +36,11 @@ record ConsulApiProbe(ConsulUpstream upstream, UpstreamAddresses addresses, List
         return any;
     }
 
-    private CompletableFuture<Boolean> anyResponds(
-            List<UpstreamNode> nodes, Duration timeout, Predicate<ConsulReply> expected) {
+    private CompletableFuture<Boolean> anyResponds(String address, Duration timeout, Predicate<ConsulReply> expected) {
         UpstreamRequest request =
                 UpstreamRequest.of(HttpMethod.GET, "status/leader", "", ConsulCredential.ofCaller(""), timeout);
-        return anyTrue(nodes.stream().map(node -> upstream.callAt(node, request).thenApply(expected::test)));
+        return anyTrue(addresses.resolve(address).stream()
+                .map(node -> upstream.callAt(node, request).thenApply(expected::test)));
     }
 
     /** With access control, an anonymous caller gets the node's address in place of the leader's, and TLS identifies the cluster instead. */
@@ -61,11 +51,10 @@ record ConsulApiProbe(ConsulUpstream upstream, UpstreamAddresses addresses, List
                 && (leader.equals(NO_LEADER)
                         || members.stream()
                                 .anyMatch(member ->
-                                        leader.equals('"' + member.raftAddress() + '"') || enforcesAccess(member)));
+                                        leader.equals('"' + member.getRaftAddress() + '"') || enforcesAccess(member)));
     }
 
     private static boolean enforcesAccess(Member member) {
-        NodeStatus status = member.status();
-        return status != null && status.accessMode() == AccessMode.CLOSED;
+        return member.getStatus().getAccessMode() == AccessMode.ACCESS_MODE_CLOSED;
     }
 }

@@ -28,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to its event loop, except for {@link #call}.
  */
 public final class ConsulUpstream {
-    /** Identifies the agent's requests, so that it can reject its own. */
-    public static final String VIA = "1.1 registry-agent";
 
     /** Maximum size of a response that is held in memory. Forwarded responses are streamed, and have no limit. */
     private static final int MAX_REPLY_BYTES = 16 << 20;

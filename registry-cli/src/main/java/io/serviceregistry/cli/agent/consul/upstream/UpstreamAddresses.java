@@ -1,10 +1,7 @@
 package io.serviceregistry.cli.agent.consul.upstream;
 
 import io.serviceregistry.internal.LastKnownHostResolver;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -41,7 +38,7 @@ final class UpstreamAddresses {
         if (!isValid(address)) {
             return List.of();
         }
-        String host = address.substring(0, address.lastIndexOf(':')).replaceAll("[\\[\\]]", "");
+        String host = hostOf(address);
         try {
             return Stream.of(resolver.addresses(host))
                     .map(each -> new UpstreamNode(host, new InetSocketAddress(each, portOf(address))))
@@ -53,28 +50,13 @@ final class UpstreamAddresses {
 
     /** Returns true if a configured address is another spelling of a node's own, such as {@code localhost} on that node's host. */
     boolean isSame(String configured, String advertised) {
-        if (!isValid(configured) || !isValid(advertised) || portOf(configured) != portOf(advertised)) {
-            return false;
-        }
-        List<InetAddress> own = hostsOf(advertised);
-        return configured.equals(advertised)
-                || hostsOf(configured).stream()
-                        .anyMatch(host -> own.contains(host)
-                                || (host.isLoopbackAddress()
-                                        && own.stream().anyMatch(UpstreamAddresses::isOnNetworkInterface)));
+        return isValid(configured)
+                && isValid(advertised)
+                && portOf(configured) == portOf(advertised)
+                && resolver.isSameHost(hostOf(configured), hostOf(advertised));
     }
 
-    private List<InetAddress> hostsOf(String address) {
-        return resolve(address).stream()
-                .map(node -> node.address().getAddress())
-                .toList();
-    }
-
-    private static boolean isOnNetworkInterface(InetAddress address) {
-        try {
-            return !address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) != null;
-        } catch (SocketException e) {
-            return false;
-        }
+    private static String hostOf(String address) {
+        return address.substring(0, address.lastIndexOf(':')).replaceAll("[\\[\\]]", "");
     }
 }

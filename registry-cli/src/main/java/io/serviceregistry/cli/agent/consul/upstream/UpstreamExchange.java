@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.Future;
+import io.serviceregistry.internal.consul.ConsulHeaders;
 import io.serviceregistry.internal.consul.ConsulTokens;
 import java.util.HashSet;
 import java.util.Set;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One request to the registry, with its attempts at different nodes. A request that was not sent can always go to the next node; one that
- * was sent only if it is {@linkplain UpstreamRequest#isRepeatable repeatable}. Confined to the event loop.
+ * was sent only if it is {@linkplain UpstreamRequest#isRepeatable repeatable}, or if the node {@linkplain ConsulHeaders#NOT_SERVING was not
+ * serving}. Confined to the event loop.
  */
 public final class UpstreamExchange {
     /** How long a request waits while no node can serve it, like Consul's {@code rpc_hold_timeout}. */
@@ -184,6 +186,7 @@ public final class UpstreamExchange {
         private boolean sent;
         private boolean relaying;
         private boolean reusable;
+        private boolean notServing;
         private int status;
 
         Attempt(UpstreamNode node) {
@@ -233,7 +236,7 @@ public final class UpstreamExchange {
             message.headers()
                     .add(request.headers())
                     .set("Host", node.toString())
-                    .set("Via", ConsulUpstream.VIA)
+                    .set("Via", ConsulHeaders.AGENT_VIA)
                     .set("X-Registry-Node", upstream.consulNode())
                     .setInt("Content-Length", request.body().length);
             if (!token.isEmpty()) {
@@ -255,6 +258,7 @@ public final class UpstreamExchange {
             } else if (message instanceof HttpResponse head) {
                 status = head.status().code();
                 reusable = HttpUtil.isKeepAlive(head);
+                notServing = head.headers().contains(ConsulHeaders.NOT_SERVING);
                 relaying = !request.isFailure(status);
                 if (relaying) {
                     listener.onHead(head);
@@ -289,7 +293,7 @@ public final class UpstreamExchange {
             if (content instanceof LastHttpContent || errorText.length() > MAX_ERROR_CHARS) {
                 ConsulReply error = new ConsulReply(status, errorText.toString());
                 nodeError = error;
-                if (request.isRepeatable()) {
+                if (request.isRepeatable() || notServing) {
                     next(false);
                 } else {
                     fail(error);

@@ -1,12 +1,13 @@
 package io.serviceregistry.cli.agent.consul.upstream;
 
 import io.netty.util.NetUtil;
-import io.serviceregistry.client.Member;
-import io.serviceregistry.client.NodeDetails;
-import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.internal.LastKnownHostResolver;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.Member;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.SocketException;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -30,7 +32,7 @@ import java.util.stream.Stream;
  */
 public final class UpstreamNodeFinder {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
-    /** How long probes may delay the first heartbeat. Covers a connect timeout at a route's first port, and a response at its second. */
+    /** How long probes may delay the first heartbeat. Covers a connect timeout, so that a blocked port is reported at once. */
     private static final Duration MAX_PROBE_WAIT = Duration.ofMillis(2_500);
 
     private final RegistryClient client;
@@ -41,7 +43,6 @@ public final class UpstreamNodeFinder {
             new UpstreamAddresses(new LastKnownHostResolver(InetAddress::getAllByName));
     // The last known addresses, retained while a node does not respond.
     private final Map<String, String> consulByMemberId = new HashMap<>();
-    private final Map<String, String> grpcByNodeId = new HashMap<>();
     private final Map<String, BalancerRoute> routes = new HashMap<>();
 
     private List<Member> members = List.of();
@@ -86,7 +87,7 @@ public final class UpstreamNodeFinder {
             publish(fixed.stream(), true, "no host of --consul-servers can be resolved");
             return true;
         }
-        routes.values().forEach(BalancerRoute::applySearch);
+        routes.values().forEach(BalancerRoute::applyProbe);
         if (upstream.nodeFailed.getAndSet(false) || routesFailing) {
             // First, because the requests below may wait for the same load balancer.
             routesFailing = !givenMember
@@ -113,21 +114,19 @@ public final class UpstreamNodeFinder {
 
     /** Returns true if every member has reported its Consul address. */
     private boolean learnMembers() {
-        List<NodeDetails<Member>> details = client.listMemberDetails();
-        members = details.stream().map(NodeDetails::value).toList();
+        members = AdminCalls.of(client)
+                .call(AdminServiceGrpc.getListMembersMethod())
+                .getMembersList();
         // A read replica lists the members without gRPC addresses. Its clients must not move to them.
         List<String> usable = members.stream()
-                .filter(member -> !member.grpcAddress().isEmpty())
-                .map(Member::nodeId)
+                .filter(member -> !member.getGrpcAddress().isEmpty())
+                .map(Member::getNodeId)
                 .toList();
         consulByMemberId.keySet().retainAll(usable);
-        grpcByNodeId.clear();
-        for (NodeDetails<Member> member : details) {
-            String id = member.value().nodeId();
-            grpcByNodeId.put(id, member.value().grpcAddress());
-            member.replicas().forEach(replica -> grpcByNodeId.put(replica.nodeId(), replica.grpcAddress()));
-            if (member.value().status() != null && usable.contains(id)) {
-                consulByMemberId.put(id, member.consulAddress());
+        for (Member member : members) {
+            String id = member.getNodeId();
+            if (member.hasStatus() && usable.contains(id)) {
+                consulByMemberId.put(id, member.getStatus().getConsulAddress());
             }
         }
         return consulByMemberId.size() == usable.size();
@@ -137,51 +136,46 @@ public final class UpstreamNodeFinder {
     private void learnRoutes() {
         List<String> others = grpcAddresses.stream()
                 .filter(address ->
-                        members.stream().noneMatch(member -> addresses.isSame(address, member.grpcAddress())))
+                        members.stream().noneMatch(member -> addresses.isSame(address, member.getGrpcAddress())))
                 .toList();
         givenMember = others.size() < grpcAddresses.size();
-        Map<String, CompletableFuture<Optional<NodeDetails<NodeStatus>>>> responses = new HashMap<>();
+        Map<String, CompletableFuture<Optional<StatusResponse>>> responses = new HashMap<>();
         for (String address : others) {
             if (isAddress(address)) {
                 responses.put(
                         address,
-                        client.async()
-                                .statusDetails(address)
+                        AdminCalls.of(client)
+                                .at(address)
+                                .callAsync(AdminServiceGrpc.getStatusMethod())
                                 .handle((status, failure) -> Optional.ofNullable(status))
                                 .completeOnTimeout(Optional.empty(), STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
             }
         }
         responses.forEach((address, response) -> response.join()
                 .ifPresent(status -> routes.computeIfAbsent(address, BalancerRoute::new)
-                        .update(
-                                grpcByNodeId.getOrDefault(
-                                        status.value().header().nodeId(), ""),
-                                status.consulAddress(),
-                                probe())));
+                        .update(status.getConsulAddress(), probe())));
     }
 
     /** Waits until one route is confirmed or all probes have failed. If the members can be used meanwhile, waits only briefly. */
     private void awaitRoute() {
         if (!isRouteConfirmed()) {
             CompletableFuture<Boolean> confirmed =
-                    ConsulApiProbe.anyTrue(routes.values().stream().map(BalancerRoute::searchResult));
+                    ConsulApiProbe.anyTrue(routes.values().stream().map(BalancerRoute::probeResult));
             if (!consulByMemberId.isEmpty()) {
                 var unused = confirmed.completeOnTimeout(false, MAX_PROBE_WAIT.toMillis(), TimeUnit.MILLISECONDS);
             }
             confirmed.join();
         }
-        routes.values().forEach(BalancerRoute::applySearch);
+        routes.values().forEach(BalancerRoute::applyProbe);
     }
 
     private boolean isRouteConfirmed() {
-        return routes.values().stream().anyMatch(BalancerRoute::isConfirmed);
+        return !routeAddresses().isEmpty();
     }
 
-    /** Returns the confirmed addresses. A guess is the last resort, because each attempt at a wrong port delays the heartbeat. */
+    /** Returns the confirmed addresses. No other is used, because another cluster may listen there. */
     private List<String> routeAddresses() {
-        boolean mayGuess = !isRouteConfirmed() && consulByMemberId.isEmpty();
         return routes.values().stream()
-                .filter(route -> route.isConfirmed() || mayGuess)
                 .flatMap(route -> route.findAddress().stream())
                 .toList();
     }
@@ -207,15 +201,16 @@ public final class UpstreamNodeFinder {
         } else if (routesFailing) {
             learned.addAll(responding(consulByMemberId.values())); // a firewall may allow only the load balancer
         }
-        boolean unconfirmed = !givenMember
-                && !isRouteConfirmed()
-                && routes.values().stream()
-                        .anyMatch(route -> route.findAddress().isPresent());
-        advice = unconfirmed
-                ? "found no Consul API at the hosts of " + String.join(",", grpcAddresses)
-                        + "; if that is a load balancer, pass its address for that API in --consul-servers"
-                : "";
-        publish(learned.stream(), !givenMember, reasonIfEmpty);
+        String failed = routes.values().stream()
+                .flatMap(route -> route.findFailedAddress().stream())
+                .sorted()
+                .collect(Collectors.joining(","));
+        advice = givenMember || isRouteConfirmed() || failed.isEmpty()
+                ? ""
+                : "found no Consul API of this cluster at " + failed
+                        + "; if a load balancer or a port mapping serves it at another port than the nodes do,"
+                        + " pass that address in --consul-servers";
+        publish(learned.stream(), !givenMember, advice.isEmpty() ? reasonIfEmpty : advice);
     }
 
     private void publish(Stream<String> known, boolean mayBeBalancers, String reasonIfEmpty) {

@@ -66,12 +66,19 @@ public record UpstreamRequest(
         return new UpstreamRequest(method, otherTarget, otherHeaders, body, credential, attemptTimeout, timeout);
     }
 
+    /** Returns this request in a namespace, or unchanged if that is empty. Uses the parameter, because old nodes ignore the header. */
+    public UpstreamRequest in(String namespace) {
+        return namespace.isEmpty()
+                ? this
+                : with(target + (target.contains("?") ? "&ns=" : "?ns=") + encode(namespace), headers);
+    }
+
     public boolean isBlockingQuery() {
         return waitMillis() > 0;
     }
 
     boolean isHeartbeat() {
-        return target.equals(HEARTBEAT);
+        return target.startsWith(HEARTBEAT);
     }
 
     /**

@@ -8,7 +8,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.handler.codec.http.HttpMethod;
 import io.serviceregistry.cli.time.SystemCliClock;
-import io.serviceregistry.client.Token;
+import io.serviceregistry.client.internal.admin.Token;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -77,6 +77,16 @@ class ConsulUpstreamIntegrationTest {
         serve(first, "500 X", "timed out");
 
         assertThat(reply.join()).isEqualTo(new ConsulReply(500, "timed out"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"No cluster leader", "the node is stopping"})
+    void aWriteThatANodeDidNotApplyGoesToTheNextNode(String error) throws IOException {
+        CompletableFuture<ConsulReply> reply = call(HttpMethod.PUT, "kv/a");
+        serve(first, "500 X\r\nX-Registry-Not-Serving: true", error);
+        serve(second, "200 OK", "true");
+
+        assertThat(reply.join()).isEqualTo(new ConsulReply(200, "true"));
     }
 
     @Test

@@ -49,8 +49,7 @@ class UpstreamNodeFinderIntegrationTest {
     private final ConsulUpstream upstream =
             new ConsulUpstream(loops.next(), new SystemCliClock(), new AgentIdentity(null, null, ""), "web-1");
     private final ScriptedAdminService admin = new ScriptedAdminService();
-    private ScriptedConsulApi firstChoice;
-    private ScriptedConsulApi secondChoice;
+    private ScriptedConsulApi balancer;
     private ScriptedConsulApi node;
     private Server grpc;
     private RegistryClient client;
@@ -58,12 +57,8 @@ class UpstreamNodeFinderIntegrationTest {
 
     @BeforeEach
     void start() throws IOException {
-        var one = new ScriptedConsulApi(BALANCER_HOST, 0);
-        var other = new ScriptedConsulApi(BALANCER_HOST, 0);
-        // In this order, the node's gRPC port is below the load balancer's, and therefore valid.
-        firstChoice = one.port() > other.port() ? one : other;
-        secondChoice = one.port() > other.port() ? other : one;
-        node = new ScriptedConsulApi(NODE_HOST, secondChoice.port());
+        balancer = new ScriptedConsulApi(BALANCER_HOST, 0);
+        node = new ScriptedConsulApi(NODE_HOST, balancer.port());
         grpc = NettyServerBuilder.forAddress(new InetSocketAddress(BALANCER_HOST, 0))
                 .addService(admin)
                 .build()
@@ -77,7 +72,7 @@ class UpstreamNodeFinderIntegrationTest {
     void stop() {
         client.close();
         grpc.shutdownNow();
-        List.of(firstChoice, secondChoice, node).forEach(api -> api.server.stop(0));
+        List.of(balancer, node).forEach(api -> api.server.stop(0));
         var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 
@@ -87,48 +82,57 @@ class UpstreamNodeFinderIntegrationTest {
 
         assertThat(finder.refresh()).isFalse();
         assertThat(heartbeat()).isEqualTo(node.success());
-        assertThat(secondChoice.requests)
-                .as("requests after a timeout of the first probe")
-                .hasValue(0);
         assertThat(finder.advice()).isEmpty();
 
-        firstChoice.leader.complete(LEADER);
+        balancer.leader.complete(LEADER);
         await().until(finder::needsRefresh);
         assertThat(finder.refresh()).isTrue();
-        assertThat(heartbeat()).isEqualTo(firstChoice.success());
+        assertThat(heartbeat()).isEqualTo(balancer.success());
         assertThat(finder.needsRefresh()).isFalse();
     }
 
     @Test
     void anAgentDoesNotGoPastASlowLoadBalancerForReplicas() {
         admin.replica = true;
-        secondChoice.leader.complete(LEADER);
         node.leader.complete(LEADER);
-        var unused = firstChoice.leader.completeOnTimeout(LEADER, 3_500, TimeUnit.MILLISECONDS);
+        var unused = balancer.leader.completeOnTimeout(LEADER, 3_500, TimeUnit.MILLISECONDS);
 
         finder.refresh();
 
-        assertThat(heartbeat()).isEqualTo(firstChoice.success());
-        assertThat(secondChoice.requests).hasValue(0);
+        assertThat(heartbeat()).isEqualTo(balancer.success());
         assertThat(node.requests).hasValue(0);
     }
 
     @Test
-    void theSecondPortIsUsedIfAnotherClusterRespondsAtTheFirst() {
-        firstChoice.leader.complete("another-cluster:1");
-        secondChoice.leader.complete(LEADER);
+    void heartbeatsGoToAVoterWithAWarningIfAnotherClusterRespondsAtTheNodesPort() {
+        balancer.leader.complete("another-cluster:1");
+        node.leader.complete(LEADER);
 
-        await().until(finder::refresh);
+        await().until(() -> !finder.refresh() && finder.advice().contains("--consul-servers"));
 
-        assertThat(heartbeat()).isEqualTo(secondChoice.success());
+        assertThat(heartbeat()).isEqualTo(node.success());
     }
 
     @Test
-    void aWarningFollowsOnceBothPortsHaveFailed() {
-        firstChoice.leader.complete("another-cluster:1");
-        secondChoice.leader.complete("another-cluster:1");
+    void aLoadBalancerForReplicasAtAnotherPortMustBeConfigured() throws IOException {
+        admin.replica = true;
+        balancer.leader.complete("another-cluster:1");
+        var shifted = new ScriptedConsulApi(BALANCER_HOST, 0);
+        shifted.leader.complete(LEADER);
+        try {
+            assertThat(finder.refresh()).isFalse();
 
-        await().until(() -> !finder.refresh() && finder.advice().contains("--consul-servers"));
+            ConsulReply reply = heartbeat();
+            assertThat(reply.status()).isEqualTo(500);
+            assertThat(reply.body()).contains(BALANCER_HOST + ":" + node.port(), "--consul-servers");
+
+            List<String> servers = List.of(BALANCER_HOST + ":" + shifted.port());
+            assertThat(new UpstreamNodeFinder(client, List.of(), servers, upstream).refresh())
+                    .isTrue();
+            assertThat(heartbeat()).isEqualTo(shifted.success());
+        } finally {
+            shifted.server.stop(0);
+        }
     }
 
     /** With access control, a node that knows a leader returns its own address to a caller without permissions. */
@@ -137,7 +141,7 @@ class UpstreamNodeFinderIntegrationTest {
     void heartbeatsLeaveALoadBalancerWhileItLeadsToANodeWithoutALeader(AccessMode mode, String leader) {
         admin.accessMode = mode;
         node.leader.complete(leader);
-        firstChoice.leader.complete("");
+        balancer.leader.complete("");
         await().until(finder::refresh);
         assertThat(heartbeat().status()).isEqualTo(500);
 
@@ -145,9 +149,9 @@ class UpstreamNodeFinderIntegrationTest {
         finder.refresh();
         assertThat(heartbeat()).isEqualTo(node.success());
 
-        firstChoice.leader.obtrudeValue(leader);
+        balancer.leader.obtrudeValue(leader);
         assertThat(finder.refresh()).isTrue();
-        assertThat(heartbeat()).isEqualTo(firstChoice.success());
+        assertThat(heartbeat()).isEqualTo(balancer.success());
     }
 
     private ConsulReply heartbeat() {
@@ -169,7 +173,7 @@ class UpstreamNodeFinderIntegrationTest {
 
         @Override
         public void listMembers(ListMembersRequest request, StreamObserver<ListMembersResponse> out) {
-            String nodeGrpc = NODE_HOST + ":" + (grpc.getPort() - firstChoice.port() + node.port());
+            String nodeGrpc = NODE_HOST + ":" + grpc.getPort();
             StatusResponse.Builder status = statusOf("n1");
             if (replica) {
                 status.addReplicas(ReplicaStatus.newBuilder().setNodeId("r1").setGrpcAddress(nodeGrpc));

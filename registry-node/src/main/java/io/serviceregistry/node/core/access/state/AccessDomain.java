@@ -3,24 +3,33 @@ package io.serviceregistry.node.core.access.state;
 import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.access.AccessPolicyChange;
 import io.serviceregistry.node.core.access.Grant;
+import io.serviceregistry.node.core.access.GrantAuthority;
+import io.serviceregistry.node.core.access.GrantCommand;
+import io.serviceregistry.node.core.access.NamespaceGrants;
 import io.serviceregistry.node.core.access.Permissions;
+import io.serviceregistry.node.core.access.RecordTokenUses;
 import io.serviceregistry.node.core.access.RevokeGrant;
+import io.serviceregistry.node.core.access.RotateToken;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
+import io.serviceregistry.node.core.access.TokenSecret;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.Change;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.kernel.ApplyContext;
 import io.serviceregistry.node.core.kernel.CommandHandlers;
 import io.serviceregistry.node.core.kernel.Domain;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
+import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.quota.Growth;
 import io.serviceregistry.node.core.quota.Quota;
 import io.serviceregistry.node.core.quota.state.QuotaDomain;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -50,6 +59,8 @@ public final class AccessDomain implements Domain {
     @Override
     public void registerHandlers(CommandHandlers handlers) {
         handlers.add(SetGrant.class, this::set);
+        handlers.add(RotateToken.class, this::rotate);
+        handlers.addAlwaysDone(RecordTokenUses.class, this::recordUses);
         handlers.add(RevokeGrant.class, command -> revoke(command.principal()));
         handlers.addAlwaysDone(SetClosed.class, this::setEnforced);
     }
@@ -72,7 +83,11 @@ public final class AccessDomain implements Domain {
         Permissions granted = permissions.get();
         boolean allowed = granted.allows(required)
                 && granted.allowsAll(logged.command().additionalPermissions())
-                && granted.allowsAll(fromState);
+                && granted.allowsAll(fromState)
+                && !(logged.command() instanceof GrantCommand change
+                        && new GrantAuthority(access, granted)
+                                .findDenial(change, context.timeMillis())
+                                .isPresent());
         return allowed ? null : RejectionReason.PERMISSION_DENIED;
     }
 
@@ -90,13 +105,22 @@ public final class AccessDomain implements Domain {
         }
         Grant base = previous != null
                 ? previous
-                : new Grant(command.principal(), List.of(), "", Grant.NEVER, command.tokenHash());
+                : new Grant(
+                        command.principal(),
+                        List.of(),
+                        "",
+                        Grant.NEVER,
+                        hasHash ? List.of(newSecret(command.tokenHash())) : List.of());
         Grant grant = new Grant(
                 base.principal(),
                 command.rules(),
                 Objects.requireNonNullElse(command.note(), base.note()),
-                expiry(command, base),
-                base.tokenHash());
+                command.expiryOf(previous, context.timeMillis()),
+                base.secrets());
+        return replace(previous, grant);
+    }
+
+    private CommandOutcome replace(@Nullable Grant previous, Grant grant) {
         long addedBytes = grant.heapBytes() - (previous == null ? 0 : previous.heapBytes());
         CommandOutcome overQuota = quotas.check(Quota.CLUSTER, 0, addedBytes, Growth.UPKEEP);
         if (overQuota != null) {
@@ -109,12 +133,49 @@ public final class AccessDomain implements Domain {
         return CommandOutcome.DONE;
     }
 
-    private long expiry(SetGrant command, Grant base) {
-        Long after = command.expiresAfterMillis();
-        if (after == null) {
-            return base.expiresAtMillis();
+    private CommandOutcome rotate(RotateToken command) {
+        Grant stored = grants.find(command.principal());
+        if (stored == null || stored.secrets().isEmpty()) {
+            return CommandOutcome.rejected(RejectionReason.GRANT_NOT_FOUND);
         }
-        return after == Grant.NEVER ? Grant.NEVER : context.timeMillis() + after;
+        boolean keepsSecret =
+                command.tokenHash().isEmpty() || command.tokenHash().equals(stored.tokenHash());
+        if (!keepsSecret && stored.matchesTokenHash(command.tokenHash())) {
+            return CommandOutcome.rejected(RejectionReason.TOKEN_EXISTS);
+        }
+        List<TokenSecret> secrets = new ArrayList<>();
+        secrets.add(keepsSecret ? stored.secrets().get(0) : newSecret(command.tokenHash()));
+        long endMillis = context.timeMillis() + command.overlapMillis();
+        if (command.overlapMillis() > 0) {
+            for (TokenSecret previous : keepsSecret ? stored.previousSecrets() : stored.secrets()) {
+                secrets.add(previous.isExpiredAt(endMillis) ? previous : previous.expiringAt(endMillis));
+            }
+        }
+        if (secrets.size() - 1 > RotateToken.MAX_PREVIOUS_SECRETS) {
+            return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_GRANTS, RotateToken.MAX_PREVIOUS_SECRETS);
+        }
+        Grant rotated = stored.withSecrets(secrets).expiringAt(command.expiryOf(stored, context.timeMillis()));
+        return rotated.equals(stored) ? new CommandOutcome.Updated(0, true) : replace(stored, rotated);
+    }
+
+    private TokenSecret newSecret(String hash) {
+        return new TokenSecret(hash, context.featureLevel() >= FeatureLevel.TOKEN_ROTATION ? context.wallMillis() : 0);
+    }
+
+    private void recordUses(RecordTokenUses command) {
+        for (RecordTokenUses.Use use : command.uses()) {
+            Grant grant = grants.find(use.principal());
+            if (grant != null) {
+                grants.put(
+                        grant.principal(),
+                        grant.withSecrets(grant.secrets().stream()
+                                .map(secret -> secret.hash().equals(use.tokenHash())
+                                        ? secret.usedAt(context.wallMillis())
+                                        : secret)
+                                .toList()));
+            }
+        }
+        access = new AccessPolicy(access.enforced(), access.revision(), grants.map());
     }
 
     private CommandOutcome revoke(String principal) {
@@ -124,6 +185,17 @@ public final class AccessDomain implements Domain {
         grants.remove(principal);
         changed(access.enforced());
         return CommandOutcome.DONE;
+    }
+
+    /** Revokes a grant of a deleted namespace, or removes the rules that name the namespace. */
+    public void removeFrom(Grant grant, NamespaceGrants deleted) {
+        if (deleted.revokes(grant)) {
+            revoke(grant.principal());
+        } else {
+            List<AccessRule> rest =
+                    grant.rules().stream().filter(rule -> !deleted.owns(rule)).toList();
+            set(new SetGrant(grant.principal(), rest, null, null, ""));
+        }
     }
 
     private void setEnforced(SetClosed command) {
@@ -137,6 +209,12 @@ public final class AccessDomain implements Domain {
         for (Grant grant : grants.map().values()) {
             if (grant.isExpiredAt(context.timeMillis())) {
                 revoke(grant.principal());
+            } else if (grant.isDueAt(context.timeMillis())) {
+                List<TokenSecret> valid = grant.secrets().stream()
+                        .filter(secret -> !secret.isExpiredAt(context.timeMillis()))
+                        .toList();
+                grants.put(grant.principal(), grant.withSecrets(valid));
+                changed(access.enforced());
             }
         }
     }

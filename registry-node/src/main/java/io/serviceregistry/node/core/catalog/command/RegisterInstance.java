@@ -10,7 +10,7 @@ import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 
 /**
- * Registers an instance: grants a new lease and fences the instance's previous lease.
+ * Registers an instance: grants a new lease and fences the instance's previous lease, except with {@link Condition#KEEP_LEASE}.
  *
  * @param condition the precondition of the registration
  * @param previousLeaseId the caller's previous lease if the condition is {@link Condition#PREVIOUS_LEASE}, otherwise 0
@@ -31,7 +31,9 @@ public record RegisterInstance(InstanceSpec spec, Condition condition, long prev
         /** Rejects the registration if the instance exists, even if its lease has expired. */
         IF_ABSENT(1),
         /** Rejects the registration if a newer lease has replaced the caller's previous lease. */
-        PREVIOUS_LEASE(2);
+        PREVIOUS_LEASE(2),
+        /** If the instance exists with the same zone and addresses, it keeps its lease, deadline, TTL and removal delay, as in an update. */
+        KEEP_LEASE(3);
 
         private final int number;
 
@@ -47,7 +49,9 @@ public record RegisterInstance(InstanceSpec spec, Condition condition, long prev
 
     @Override
     public int requiredLevel() {
-        return spec.requiredLevel();
+        return Math.max(
+                spec.requiredLevel(),
+                condition == Condition.KEEP_LEASE ? FeatureLevel.KEPT_LEASES : FeatureLevel.FIRST);
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.List;
  * @param expiresAfterMillis the time until the override expires, or 0 for no expiry
  * @param exceptions the services that the override leaves alone; empty for an instance
  * @param ifAvailable true to reject the command if it takes the last healthy instance of a service
+ * @param vacantMillis see {@link StatusOverride#vacantMillis}; 0 unless the scope is a host and {@code expiresAfterMillis} is 0
  */
 public record SetOverride(
         OverrideScope scope,
@@ -24,11 +25,30 @@ public record SetOverride(
         String owner,
         long expiresAfterMillis,
         List<ServiceKey> exceptions,
-        boolean ifAvailable)
+        boolean ifAvailable,
+        long vacantMillis)
         implements Command {
     public SetOverride(
             OverrideScope scope, DeclaredInstanceStatus status, String reason, String owner, long expiresAfterMillis) {
         this(scope, status, reason, owner, expiresAfterMillis, List.of(), false);
+    }
+
+    public SetOverride(
+            OverrideScope scope,
+            DeclaredInstanceStatus status,
+            String reason,
+            String owner,
+            long expiresAfterMillis,
+            List<ServiceKey> exceptions,
+            boolean ifAvailable) {
+        this(scope, status, reason, owner, expiresAfterMillis, exceptions, ifAvailable, 0);
+    }
+
+    /** Returns the command to propose at a feature level. Below {@link FeatureLevel#VACANT_HOSTS}, every lifetime counts from now. */
+    public SetOverride forLevel(int featureLevel) {
+        return vacantMillis == 0 || featureLevel >= FeatureLevel.VACANT_HOSTS
+                ? this
+                : new SetOverride(scope, status, reason, owner, vacantMillis, exceptions, ifAvailable);
     }
 
     public StatusOverride toOverride(long nowMillis) {
@@ -39,11 +59,15 @@ public record SetOverride(
                 owner,
                 StatusOverride.expiryAfter(nowMillis, expiresAfterMillis),
                 exceptions,
-                "");
+                "",
+                vacantMillis);
     }
 
     @Override
     public int requiredLevel() {
+        if (vacantMillis != 0) {
+            return FeatureLevel.VACANT_HOSTS;
+        }
         return ifAvailable || !exceptions.isEmpty() ? FeatureLevel.TRAFFIC_CONTROL : scope.requiredLevel();
     }
 
@@ -64,6 +88,9 @@ public record SetOverride(
         exceptions.forEach(fingerprint::add);
         if (ifAvailable) {
             fingerprint.add(-1);
+        }
+        if (vacantMillis != 0) {
+            fingerprint.add(vacantMillis);
         }
     }
 }

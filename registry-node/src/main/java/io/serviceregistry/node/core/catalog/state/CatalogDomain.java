@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.catalog.state;
 
 import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
+import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
@@ -46,9 +47,13 @@ public final class CatalogDomain implements Domain {
     private final InstanceCommandHandler instanceCommands;
     private final OverrideCommandHandler overrideCommands;
     private final InstanceWeightHandler weights;
+    private final ExclusiveTagHandler exclusiveTags;
 
     /** The feature level before the current command. */
     private int featureLevel;
+
+    /** True while the current command deletes a namespace, whose records would only evict those of others. */
+    private boolean unrecorded;
 
     public CatalogDomain(
             ApplyContext context,
@@ -80,6 +85,7 @@ public final class CatalogDomain implements Domain {
         instanceCommands =
                 new InstanceCommandHandler(context, catalog, leases.table(), collector, expiry, weights, this.history);
         overrideCommands = new OverrideCommandHandler(context, catalog, this.overrides, collector, weights);
+        exclusiveTags = new ExclusiveTagHandler(context, catalog, collector);
         leases.registerOwner(InstanceKey.class, expiry);
     }
 
@@ -126,10 +132,10 @@ public final class CatalogDomain implements Domain {
             weights.updateAllFallbacks();
         }
         featureLevel = context.featureLevel();
-        List<InstanceChange> collected = weights.withFallbacks(collector.drain());
+        List<InstanceChange> collected = exclusiveTags.withHandovers(weights.withFallbacks(collector.drain()));
         if (!collected.isEmpty()) {
             changes.addAll(collected);
-            if (context.featureLevel() >= FeatureLevel.ACCESS_CONTROL) {
+            if (!unrecorded && context.featureLevel() >= FeatureLevel.ACCESS_CONTROL) {
                 List<InstanceChange> recorded = context.featureLevel() >= FeatureLevel.BOUNDED_HISTORY_WRITES
                         ? ChangeHistoryTable.sample(collected)
                         : collected;
@@ -137,11 +143,38 @@ public final class CatalogDomain implements Domain {
                         recorded, context.stamp().revision(), command, context.wallMillis(), context.featureLevel());
             }
         }
+        unrecorded = false;
     }
 
     @Override
     public long digest() {
         return catalog.sum() + overrides.sum() + weights.overrides().sum() + preservation.sum() + history.sum();
+    }
+
+    /** Deregisters an instance of a namespace that is being deleted. The history does not record the current command. */
+    public void deregister(Instance instance) {
+        instanceCommands.deregister(new DeregisterInstance(instance.key(), instance.leaseId()));
+        unrecorded = true;
+    }
+
+    /** Removes a status override that has no instances. */
+    public void discard(OverrideScope scope) {
+        overrides.remove(scope);
+    }
+
+    /** Removes a weight override that has no instances. */
+    public void discard(WeightScope scope) {
+        weights.overrides().remove(scope);
+    }
+
+    /** Removes the expiry of an instance that no longer exists. */
+    public void discard(RecentLeaseExpiry expiry) {
+        preservation.recovered(expiry.leaseId());
+    }
+
+    /** Removes the oldest history record of a service. */
+    public void discard(ChangeHistoryRecord oldest) {
+        history.discardOldest(oldest.key().service());
     }
 
     public TreePMap<ServiceKey, Service> services() {

@@ -7,6 +7,7 @@ import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import java.util.Objects;
 import java.util.StringJoiner;
@@ -30,8 +31,25 @@ final class ChangeDescriptionBuilder {
 
     static String of(InstanceChange change, int featureLevel) {
         boolean withOutput = featureLevel >= FeatureLevel.CHECK_OUTPUT_IN_HISTORY;
-        String description = describe(change, withOutput);
+        String description = withHandovers(describe(change, withOutput), change);
         return withOutput ? abbreviate(description, MAX_DESCRIPTION_CHARS) : description;
+    }
+
+    static String of(InstanceChange change, DeregisterInstance deregistration) {
+        String reason = deregistration.reason();
+        String crash = reason.isEmpty() ? "crashed" : "crashed: " + reason;
+        return abbreviate(withHandovers(deregistration.crashed() ? crash : reason, change), MAX_DESCRIPTION_CHARS);
+    }
+
+    private static String withHandovers(String description, InstanceChange change) {
+        String text = description;
+        for (String tag : change.lostTags()) {
+            text += (text.isEmpty() ? "" : ", ") + "lost the tag " + tag;
+        }
+        for (String tag : change.gainedTags()) {
+            text += (text.isEmpty() ? "" : ", ") + "holds the tag " + tag;
+        }
+        return text;
     }
 
     private static String describe(InstanceChange change, boolean withOutput) {
@@ -72,6 +90,9 @@ final class ChangeDescriptionBuilder {
         if (!before.checks().equals(after.checks())) {
             String checks = ofChecks(before, after, withOutput);
             changed.add(checks.isEmpty() ? "checks" : checks);
+        }
+        if (!before.exclusive().withheld().equals(after.exclusive().withheld())) {
+            changed.add("withheld tags");
         }
         if (!before.origin().equals(after.origin())) {
             changed.add("origin");

@@ -5,6 +5,7 @@ import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceTrace;
+import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.FeatureLevel;
@@ -83,6 +84,15 @@ final class ChangeHistoryTable {
             for (InstanceChange change : changes) {
                 boolean evicted =
                         change.reason() == ChangeReason.EXPIRED && command.command() instanceof RegisterInstance;
+                String detail =
+                        evicted ? ChangeDescriptionBuilder.EVICTED : ChangeDescriptionBuilder.of(change, featureLevel);
+                InstanceTrace trace =
+                        featureLevel >= FeatureLevel.INSTANCE_TRACES ? InstanceTrace.of(change) : InstanceTrace.NONE;
+                if (change.reason() == ChangeReason.DEREGISTERED
+                        && command.command() instanceof DeregisterInstance deregistration) {
+                    detail = ChangeDescriptionBuilder.of(change, deregistration);
+                    trace = deregistration.crashed() ? InstanceTrace.ofCrash(change) : trace;
+                }
                 append(new ChangeHistoryRecord(
                         lastNumber + 1,
                         revision,
@@ -92,8 +102,8 @@ final class ChangeHistoryTable {
                         evicted ? "" : callerName,
                         evicted ? "" : user,
                         evicted ? "" : address,
-                        evicted ? ChangeDescriptionBuilder.EVICTED : ChangeDescriptionBuilder.of(change, featureLevel),
-                        featureLevel >= FeatureLevel.INSTANCE_TRACES ? InstanceTrace.of(change) : InstanceTrace.NONE));
+                        detail,
+                        trace));
             }
         });
     }
@@ -116,6 +126,12 @@ final class ChangeHistoryTable {
         characters += characters(entry);
         lastNumber = entry.number();
         return ofService.size();
+    }
+
+    /** Removes a record that may be the newest of all. The next number must be the same as on a node that loads a snapshot. */
+    void discardOldest(ServiceKey service) {
+        evictOldest(service);
+        lastNumber = records.size() == 0 ? 0 : records.map().lastKey();
     }
 
     private void evictOldest(ServiceKey service) {

@@ -140,6 +140,10 @@ final class InstanceCatalog {
                         .toList());
     }
 
+    boolean hasInstancesIn(OverrideScope scope) {
+        return candidatesOf(scope).anyMatch(instance -> scope.selects(instance.spec()));
+    }
+
     /** Returns the instances that may be in the scope. */
     private Stream<Instance> candidatesOf(OverrideScope scope) {
         return hosts.findCandidates(scope)
@@ -200,7 +204,7 @@ final class InstanceCatalog {
                 key -> find(key) != null,
                 service -> find(service) != null,
                 zone -> !zones.services(zone).isEmpty(),
-                group -> candidatesOf(group).anyMatch(instance -> group.selects(instance.spec())));
+                this::hasInstancesIn);
         return quotas.check(scope.namespace(), 0, bytes, applies ? Growth.UPKEEP : Growth.NEW_DATA);
     }
 

@@ -55,15 +55,21 @@ final class InstanceCommandHandler {
         if (rejection != null) {
             return rejection;
         }
+        InstanceSpec declared = command.spec().withDeclaredTags();
         InstanceSpec requested = supportsProbes()
                 ? CheckResultMerger.afterRegistration(
                         previous == null ? null : previous.spec(),
-                        command.spec(),
+                        declared,
                         context.timeMillis(),
                         context.featureLevel())
-                : command.spec();
+                : declared;
         if (!CheckResultMerger.canBeProbed(requested)) {
             return CommandOutcome.rejected(RejectionReason.PROBE_REFUSED);
+        }
+        if (previous != null
+                && command.condition() == Condition.KEEP_LEASE
+                && isInSamePlace(previous.spec(), requested)) {
+            return redefine(previous, requested);
         }
         CommandOutcome overLimit = makeRoom(previous, requested, command);
         if (overLimit != null) {
@@ -86,6 +92,23 @@ final class InstanceCommandHandler {
         catalog.put(registered);
         expiry.afterRegistration(registered);
         return new CommandOutcome.Registered(lease.id());
+    }
+
+    /** Self-preservation relies on a lease having one zone and the same addresses for as long as it exists. */
+    private static boolean isInSamePlace(InstanceSpec previous, InstanceSpec requested) {
+        return previous.zone().equals(requested.zone())
+                && EndpointAddresses.of(previous).equals(EndpointAddresses.of(requested));
+    }
+
+    private CommandOutcome redefine(Instance instance, InstanceSpec requested) {
+        CommandOutcome outcome = change(
+                instance,
+                requested.toBuilder()
+                        .key(instance.key())
+                        .ttlMillis(instance.spec().ttlMillis())
+                        .removeAfterMillis(instance.spec().removeAfterMillis())
+                        .build());
+        return outcome instanceof CommandOutcome.Updated ? new CommandOutcome.Registered(instance.leaseId()) : outcome;
     }
 
     /**
@@ -217,7 +240,7 @@ final class InstanceCommandHandler {
     }
 
     private CommandOutcome store(Instance instance, InstanceSpec updated) {
-        if (updated.equals(instance.declaredSpec())) {
+        if (updated.withDeclaredTags().equals(instance.declaredSpec().withDeclaredTags())) {
             return new CommandOutcome.Updated(instance.modifiedRevision());
         }
         changes.touch(instance.key(), ChangeReason.UPDATED);

@@ -45,7 +45,8 @@ final class OverrideCommandHandler {
         if (rejection != null) {
             return rejection;
         }
-        StatusOverride override = command.toOverride(context.timeMillis()).withSetBy(context.author());
+        StatusOverride override =
+                withCurrentExpiry(command.toOverride(context.timeMillis()).withSetBy(context.author()));
         StatusOverride previous = overrides.find(scope);
         CommandOutcome overQuota =
                 catalog.checkQuota(scope, override.heapBytes() - (previous == null ? 0 : previous.heapBytes()));
@@ -100,11 +101,23 @@ final class OverrideCommandHandler {
         return CommandOutcome.DONE;
     }
 
+    /** Starts or stops the lifetimes that depend on the instances in a scope, and then removes the overrides that have expired. */
     void removeExpired() {
+        List<StatusOverride> retimed = overrides.map().values().stream()
+                .filter(override -> override.vacantMillis() != 0)
+                .map(this::withCurrentExpiry)
+                .filter(override -> !override.equals(overrides.find(override.scope())))
+                .toList();
+        changeOverrides(retimed.stream().map(StatusOverride::scope).toList(), () -> retimed.forEach(overrides::put));
+
         List<OverrideScope> due = overrides.expired(context.timeMillis()).stream()
                 .map(StatusOverride::scope)
                 .toList();
         changeOverrides(due, () -> overrides.removeAll(due));
+    }
+
+    private StatusOverride withCurrentExpiry(StatusOverride override) {
+        return override.withExpiry(override.expiryAt(context.timeMillis(), catalog::hasInstancesIn));
     }
 
     /** Runs a change to the status overrides, and records a change only for the instances whose effective override differs afterwards. */

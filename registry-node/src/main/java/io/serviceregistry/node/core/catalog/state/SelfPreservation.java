@@ -25,7 +25,7 @@ import org.pcollections.TreePMap;
  * than the failure of all those instances.
  *
  * <p>An expiry counts toward a mass expiry for one TTL. During self-preservation, none of the service's recorded expiries is discarded,
- * queries for healthy instances still return those instances, and only a registration at a limit removes one. Instances that expired long before
+ * queries that match no live instance still return those instances, and only a registration at a limit removes one. Instances that expired long before
  * stay excluded.
  *
  * <p>From {@link io.serviceregistry.node.core.common.FeatureLevel#PARTITION_DETECTION}, {@link ZoneLiveness} distinguishes a partition from a service

@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.kernel.ApplyContext;
 import io.serviceregistry.node.core.kernel.CommandHandlers;
 import io.serviceregistry.node.core.kernel.Domain;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
+import io.serviceregistry.node.core.kv.KeyChangeIndex;
 import io.serviceregistry.node.core.kv.KeyLockDelay;
 import io.serviceregistry.node.core.kv.KeyOperation;
 import io.serviceregistry.node.core.kv.KeyRevision;
@@ -24,6 +25,7 @@ import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.lock.state.LockDomain;
 import io.serviceregistry.node.core.quota.Growth;
 import io.serviceregistry.node.core.quota.state.QuotaDomain;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -91,7 +93,7 @@ public final class KeyValueDomain implements Domain {
 
     private final NavigableSet<KeyLockDelay> delaysByTime =
             new TreeSet<>(Comparator.comparingLong(KeyLockDelay::untilMillis).thenComparing(KeyLockDelay::key));
-    private TreePSet<KeyRevision> changes;
+    private final KeyChangeIndex changes;
     private long bytes;
 
     public KeyValueDomain(
@@ -125,7 +127,11 @@ public final class KeyValueDomain implements Domain {
                 LOCK_DELAY,
                 image.lockDelays(),
                 (delay, sign) -> quotas.add(delay.key().namespace(), 0, sign * delay.heapBytes()));
-        this.changes = TreePSet.from(image.tombstones().values());
+        List<KeyRevision> lastChanges = new ArrayList<>(image.tombstones().values());
+        image.entries()
+                .values()
+                .forEach(entry -> lastChanges.add(new KeyRevision(entry.modifiedRevision(), entry.key())));
+        this.changes = new KeyChangeIndex(lastChanges);
         delaysByTime.addAll(image.lockDelays().values());
         image.entries().values().forEach(this::index);
         locks.onSessionEnd(this::onSessionEnd);
@@ -151,7 +157,7 @@ public final class KeyValueDomain implements Domain {
                 tombstones.map(),
                 prefixTombstones.map(),
                 lockDelays.map(),
-                changes,
+                changes.image(),
                 keysBySession,
                 bytes,
                 bootstrapId.getAsLong());
@@ -167,6 +173,36 @@ public final class KeyValueDomain implements Domain {
                         .add(limits)
                         .value();
         return scalars + entries.sum() + tombstones.sum() + prefixTombstones.sum() + lockDelays.sum();
+    }
+
+    /** Deletes at most {@link #MAX_TOMBSTONES_PER_REVISION} keys, which may belong to several namespaces, in one revision. */
+    public void delete(List<KeyValue> deleted) {
+        if (!deleted.isEmpty()) {
+            commit(deleted.stream()
+                    .sorted(Comparator.comparing(KeyValue::key))
+                    .map(entry -> new KeyChange(entry.key(), entry, null))
+                    .toList());
+        }
+    }
+
+    /** Replaces the tombstones of a namespace with one that names no key. An older watch then reads its prefix again. */
+    public void mergeTombstones(String namespace) {
+        QualifiedName root = new QualifiedName(namespace, "");
+        long revision = 0;
+        for (TombstoneTable table : List.of(tombstones, prefixTombstones)) {
+            for (KeyRevision tombstone :
+                    table.map().subMap(root, root.prefixEnd()).values()) {
+                table.remove(tombstone.key());
+                if (table == tombstones) {
+                    changes.remove(tombstone);
+                }
+                revision = Math.max(revision, tombstone.revision());
+            }
+        }
+        if (revision > 0) {
+            addPrefixTombstone(revision, root, 0);
+            prefixTombstones.trim();
+        }
     }
 
     private KeyValueImage.Scalars scalars() {
@@ -188,7 +224,8 @@ public final class KeyValueDomain implements Domain {
         }
         List<KeyChange> changed = evaluator.changes();
         if (changed.isEmpty()) {
-            return new CommandOutcome.Updated(before.revision());
+            return new CommandOutcome.Updated(
+                    before.revision(), context.featureLevel() >= FeatureLevel.UNCHANGED_OUTCOMES);
         }
         CommandOutcome rejected = checkCapacity(changed);
         if (rejected == null) {
@@ -239,6 +276,10 @@ public final class KeyValueDomain implements Domain {
             return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_KEYS, limits.maxKeys());
         }
         addedBySession.remove(0L);
+        return addedBySession.isEmpty() ? null : checkSessions(addedBySession);
+    }
+
+    private @Nullable CommandOutcome checkSessions(Map<Long, Integer> addedBySession) {
         if (lockDelays.size() >= MAX_LOCK_DELAYS
                 && addedBySession.entrySet().stream()
                         .anyMatch(added -> added.getValue() > 0 && hasLockDelay(added.getKey()))) {
@@ -312,10 +353,27 @@ public final class KeyValueDomain implements Domain {
     private void commit(List<KeyChange> changed) {
         writtenRevision = image().revision() + 1;
         entries.batch(changed.size(), () -> changed.forEach(this::write));
-        addTombstones(changed.stream()
-                .filter(change -> change.after() == null)
-                .map(KeyChange::key)
-                .toList());
+        List<QualifiedName> deleted = new ArrayList<>();
+        for (KeyChange change : changed) {
+            if (change.after() == null) {
+                deleted.add(change.key());
+            }
+        }
+        boolean sharesTombstone = deleted.size() > MAX_TOMBSTONES_PER_REVISION;
+        for (KeyChange change : changed) {
+            KeyRevision revision = new KeyRevision(writtenRevision, change.key());
+            if (change.after() != null) {
+                changes.add(revision);
+            } else if (!sharesTombstone) {
+                changes.add(revision);
+                tombstones.add(revision);
+            }
+        }
+        if (sharesTombstone) {
+            addSharedTombstone(deleted.get(0), deleted.get(deleted.size() - 1));
+        }
+        tombstones.trim();
+        prefixTombstones.trim();
     }
 
     private void write(KeyChange change) {
@@ -330,27 +388,15 @@ public final class KeyValueDomain implements Domain {
         topics.accept(ChangeTopic.key(change.key()));
     }
 
-    private void addTombstones(List<QualifiedName> deleted) {
-        if (deleted.size() > MAX_TOMBSTONES_PER_REVISION) {
-            QualifiedName first = deleted.get(0);
-            int common = Arrays.mismatch(
-                    first.name().toCharArray(),
-                    deleted.get(deleted.size() - 1).name().toCharArray());
-            addPrefixTombstone(writtenRevision, first, common);
-        } else {
-            for (QualifiedName key : deleted) {
-                KeyRevision tombstone = new KeyRevision(writtenRevision, key);
-                tombstones.add(tombstone);
-                changes = changes.plus(tombstone);
-            }
-        }
-        tombstones.trim();
-        prefixTombstones.trim();
+    private void addSharedTombstone(QualifiedName first, QualifiedName last) {
+        addPrefixTombstone(
+                writtenRevision,
+                first,
+                Arrays.mismatch(first.name().toCharArray(), last.name().toCharArray()));
     }
 
     private void index(KeyValue entry) {
         bytes += entry.size();
-        changes = changes.plus(new KeyRevision(entry.modifiedRevision(), entry.key()));
         if (entry.sessionId() != 0) {
             keysBySession = keysBySession.plus(
                     entry.sessionId(), keysOf(entry.sessionId()).plus(entry.key()));
@@ -360,9 +406,11 @@ public final class KeyValueDomain implements Domain {
     /** Removes the current entry of a key from the derived fields, or removes its tombstone. */
     private void unindex(QualifiedName key, @Nullable KeyValue entry) {
         KeyRevision last = entry == null ? tombstones.remove(key) : new KeyRevision(entry.modifiedRevision(), key);
-        changes = last == null ? changes : changes.minus(last);
-        if (entry != null) {
-            bytes -= entry.size();
+        if (last != null) {
+            changes.remove(last);
+        }
+        bytes -= entry == null ? 0 : entry.size();
+        if (entry != null && entry.sessionId() != 0) {
             TreePSet<QualifiedName> rest = keysOf(entry.sessionId()).minus(key);
             keysBySession = rest.isEmpty()
                     ? keysBySession.minus(entry.sessionId())
@@ -375,7 +423,7 @@ public final class KeyValueDomain implements Domain {
     }
 
     private void onTombstoneEvicted(KeyRevision tombstone) {
-        changes = changes.minus(tombstone);
+        changes.remove(tombstone);
         prefixTombstones.add(tombstone);
     }
 

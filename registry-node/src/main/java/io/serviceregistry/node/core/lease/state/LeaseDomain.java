@@ -65,7 +65,7 @@ public final class LeaseDomain implements Domain {
         List<Long> unknown = new ArrayList<>();
         for (int i = 0; i < command.size(); i++) {
             Lease lease = table.find(command.leaseId(i));
-            if (lease == null) {
+            if (lease == null || isRevoked(lease)) {
                 (table.wasReplaced(command.leaseId(i)) ? replaced : unknown).add(command.leaseId(i));
                 continue;
             }
@@ -80,6 +80,11 @@ public final class LeaseDomain implements Domain {
             owners.values().forEach(LeaseOwnerHandler::afterRevivals);
         }
         return new CommandOutcome.Renewed(recovered, replaced, unknown);
+    }
+
+    private boolean isRevoked(Lease lease) {
+        return lease.owner().expiryPolicy() == ExpiryPolicy.FINAL
+                && handlerOf(lease).isRevoked(lease);
     }
 
     private void expire(ExpireLeases command) {

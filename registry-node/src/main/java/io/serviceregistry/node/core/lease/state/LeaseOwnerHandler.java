@@ -8,6 +8,11 @@ public interface LeaseOwnerHandler {
     /** Removes the owner of an expired lease. The lease domain then removes the lease. */
     void onRemoved(Lease lease);
 
+    /** Returns true if a lease with {@link ExpiryPolicy#FINAL} cannot be renewed, and is kept only until it expires. */
+    default boolean isRevoked(Lease lease) {
+        return false;
+    }
+
     /** Marks the owner as expired. */
     default void onExpired(Lease lease) {}
 

@@ -94,6 +94,11 @@ public final class LeaseTable {
         }
     }
 
+    /** Removes the record of a replaced lease. */
+    public void discard(ReplacedLease lease) {
+        replaced.remove(lease.id());
+    }
+
     /** Returns true if the lease is among the recently replaced leases. */
     public boolean wasReplaced(long leaseId) {
         return replaced.find(leaseId) != null;

@@ -3,6 +3,7 @@ package io.serviceregistry.node.core.lock.state;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.ChangeTopic;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
@@ -41,6 +42,10 @@ import java.util.stream.Stream;
 
 /**
  * The lock domain: opens and ends sessions, and grants each lock to one session at a time, in the order of their requests.
+ *
+ * <p>A holder learns of its loss only from a failed renewal, or from its own clock. If another client takes a lock away, the session is
+ * therefore <em>revoked</em>: it has ended for all callers, but its claims block its former locks until its lease expires or its opener
+ * closes it. The opener is recognized by the client id in its requests, because anyone who may read a lock knows the session id.
  *
  * <p>The domain has its own revision counter, from which fencing tokens are taken. It starts above the cluster's bootstrap id, so
  * tokens also keep rising if the cluster is restored from a backup or rebuilt. Changing a limit requires a new feature level.
@@ -112,9 +117,7 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
     @Override
     public void registerHandlers(CommandHandlers handlers) {
         handlers.add(OpenSession.class, this::open);
-        handlers.add(
-                CloseSession.class,
-                command -> inSession(command.namespace(), command.sessionId(), () -> close(command.sessionId())));
+        handlers.add(CloseSession.class, this::close);
         handlers.add(
                 AcquireLock.class,
                 command -> inSession(command.lock().namespace(), command.sessionId(), () -> acquire(command)));
@@ -149,6 +152,7 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
         for (LockClaim claim : claims.map().values()) {
             if (!claim.lock().equals(previous)
                     && !claim.isGranted()
+                    && !session(claim.sessionId()).revoked()
                     && !fence.blocks(claim.lock().namespace())) {
                 advanceRevision();
                 grant(claim);
@@ -159,12 +163,24 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
 
     /** Ends all sessions, and so frees all locks. */
     public void closeAllSessions() {
-        sessions.map().keySet().forEach(this::close);
+        sessions.map().keySet().forEach(this::endWithLease);
+    }
+
+    /** Ends a session as a client other than its holder does, and returns the number of locks that it held or awaited. */
+    public int takeAway(LockSession session) {
+        int claimed = claimsOf(session.id()).size();
+        close(session, isRevocable(session));
+        return claimed;
     }
 
     @Override
     public void onRemoved(Lease lease) {
         end(lease.id());
+    }
+
+    @Override
+    public boolean isRevoked(Lease lease) {
+        return session(lease.id()).revoked();
     }
 
     public LockImage image() {
@@ -199,24 +215,77 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
             fence = fence.withSession(spec);
         }
         Lease lease = leases.grant(new SessionName(spec.name()), spec.ttlMillis(), context.timeMillis());
-        sessions.put(lease.id(), new LockSession(lease.id(), spec, advanceRevision()));
+        boolean identified = context.featureLevel() >= FeatureLevel.REVOKED_SESSIONS
+                && !context.clientId().startsWith(RequestId.ASSIGNED_PREFIX);
+        String opener = identified ? context.clientId() : "";
+        sessions.put(lease.id(), new LockSession(lease.id(), spec, advanceRevision(), opener, false));
         claimsBySession.put(lease.id(), new TreeMap<>());
         topics.accept(ChangeTopic.sessions(spec.name().namespace()));
         return new CommandOutcome.Registered(lease.id());
     }
 
-    private CommandOutcome close(long sessionId) {
-        end(sessionId);
-        leases.remove(sessionId);
+    private CommandOutcome close(CloseSession command) {
+        LockSession session = sessions.find(command.sessionId());
+        if (session == null
+                || !session.spec().name().namespace().equals(command.namespace())
+                || (session.revoked() && isTakenAway(session))) {
+            return new CommandOutcome.Rejected(RejectionReason.SESSION_NOT_FOUND, command.sessionId());
+        }
+        return close(session, isTakenAway(session));
+    }
+
+    private CommandOutcome close(LockSession session, boolean takenAway) {
+        if (takenAway && claimsOf(session.id()).values().stream().anyMatch(LockClaim::isGranted)) {
+            return revoke(session);
+        }
+        endWithLease(session.id());
         return CommandOutcome.DONE;
     }
 
+    /** Returns true if the current command is not known to come from the session's holder. */
+    private boolean isTakenAway(LockSession session) {
+        return isRevocable(session) && !session.opener().equals(context.clientId());
+    }
+
+    /** Consul's sessions have a lock delay instead. */
+    private boolean isRevocable(LockSession session) {
+        return context.featureLevel() >= FeatureLevel.REVOKED_SESSIONS
+                && session.spec().attributes().isEmpty()
+                && session.spec().ttlMillis() != Lease.NO_TTL;
+    }
+
+    private CommandOutcome revoke(LockSession session) {
+        advanceRevision();
+        for (LockClaim claim : List.copyOf(claimsOf(session.id()).values())) {
+            if (claim.isGranted()) {
+                put(new LockClaim(claim.position(), claim.sessionId(), claim.value(), 0, revision));
+                topics.accept(ChangeTopic.lockHolder(claim.lock()));
+            } else {
+                remove(claim);
+            }
+        }
+        sessions.put(session.id(), session.asRevoked());
+        reportEnd(session);
+        return CommandOutcome.DONE;
+    }
+
+    private void endWithLease(long sessionId) {
+        end(sessionId);
+        leases.remove(sessionId);
+    }
+
     private void end(long sessionId) {
-        LockSession session = Objects.requireNonNull(sessions.find(sessionId), "no session for a lease");
+        LockSession session = session(sessionId);
         advanceRevision();
         List.copyOf(claimsOf(sessionId).values()).forEach(this::remove);
         claimsBySession.remove(sessionId);
         sessions.remove(sessionId);
+        if (!session.revoked()) {
+            reportEnd(session);
+        }
+    }
+
+    private void reportEnd(LockSession session) {
         topics.accept(ChangeTopic.sessions(session.spec().name().namespace()));
         onSessionEnd.accept(session);
     }
@@ -268,16 +337,22 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
         if (own == null) {
             return CommandOutcome.rejected(RejectionReason.LOCK_NOT_HELD);
         }
+        LockSession session = session(command.sessionId());
+        if (own.isGranted() && isTakenAway(session)) {
+            return revoke(session); // the holder can notice only the end of its session
+        }
         advanceRevision();
         remove(own);
         return CommandOutcome.DONE;
     }
 
-    /** Removes a claim at the current revision. If it held the lock, the first waiter becomes the holder. */
+    /** Removes a claim at the current revision. If it held or blocked the lock, the first waiter becomes the holder. */
     private void remove(LockClaim claim) {
         claims.remove(claim.position());
         claimsOf(claim.sessionId()).remove(claim.lock());
-        if (!claim.isGranted()) {
+        boolean unblocks = session(claim.sessionId()).revoked()
+                && !fence.blocks(claim.lock().namespace());
+        if (!claim.isGranted() && !unblocks) {
             topics.accept(ChangeTopic.lockWaiter(claim.lock(), claim.sessionId()));
             return;
         }
@@ -300,6 +375,10 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
         if (claim.isGranted()) {
             topics.accept(ChangeTopic.lockHolder(claim.lock()));
         }
+    }
+
+    private LockSession session(long id) {
+        return Objects.requireNonNull(sessions.find(id), "no session for a lease or claim");
     }
 
     private SortedMap<QualifiedName, LockClaim> claimsOf(long sessionId) {

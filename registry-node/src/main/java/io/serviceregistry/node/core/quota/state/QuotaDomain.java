@@ -3,6 +3,8 @@ package io.serviceregistry.node.core.quota.state;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.ExceededLimit;
 import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.NodeNamespace;
 import io.serviceregistry.node.core.kernel.ApplyContext;
 import io.serviceregistry.node.core.kernel.CommandHandlers;
 import io.serviceregistry.node.core.kernel.Domain;
@@ -13,6 +15,7 @@ import io.serviceregistry.node.core.quota.Quota;
 import io.serviceregistry.node.core.quota.QuotaImage;
 import io.serviceregistry.node.core.quota.SetDataLimit;
 import io.serviceregistry.node.core.quota.SetQuota;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -55,7 +58,8 @@ public final class QuotaDomain implements Domain {
         }
         if (bytes > 0 && !allowsBytes(namespace, bytes, growth)) {
             return exceeded(
-                    ExceededLimit.NAMESPACE_SIZE, image().quotaOf(namespace).maxBytes());
+                    ExceededLimit.NAMESPACE_SIZE,
+                    Objects.requireNonNull(quotaOfNamespace(namespace)).maxBytes());
         }
         return bytes <= 0 || allowsInCluster(bytes, growth)
                 ? null
@@ -118,7 +122,12 @@ public final class QuotaDomain implements Domain {
         return storedBytes + Math.max(0, context.maxDataBytes() > 0 ? expiryBytes - context.maxDataBytes() / 4 : 0);
     }
 
+    /** A closed namespace accepts no Consul nodes either. */
     private @Nullable Quota quotaOfNamespace(String namespace) {
+        Quota ofOwner = NodeNamespace.findOwner(namespace).map(quotas::find).orElse(null);
+        if (ofOwner != null && ofOwner.isClosed() && context.featureLevel() >= FeatureLevel.NAMESPACE_DELETION) {
+            return ofOwner;
+        }
         return namespace.equals(Quota.CLUSTER) ? null : quotas.map().get(namespace);
     }
 
@@ -134,6 +143,11 @@ public final class QuotaDomain implements Domain {
                 && quotas.map().tailMap(Quota.CLUSTER, false).size() >= MAX_QUOTAS) {
             return exceeded(ExceededLimit.QUOTAS, MAX_QUOTAS);
         }
+        if (isUnlimited(quota)
+                && quotas.find(namespace) == null
+                && context.featureLevel() >= FeatureLevel.UNCHANGED_OUTCOMES) {
+            return new CommandOutcome.Updated(0, true);
+        }
         put(quota);
         return CommandOutcome.DONE;
     }
@@ -145,7 +159,8 @@ public final class QuotaDomain implements Domain {
         }
     }
 
-    private void put(Quota quota) {
+    /** Replaces a quota, or removes it if it has no limit. */
+    public void put(Quota quota) {
         if (isUnlimited(quota)) {
             quotas.remove(quota.namespace());
         } else {

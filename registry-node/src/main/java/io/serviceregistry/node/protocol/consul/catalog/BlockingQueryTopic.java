@@ -1,5 +1,7 @@
 package io.serviceregistry.node.protocol.consul.catalog;
 
+import io.serviceregistry.node.protocol.consul.model.ConsulIndexes;
+
 /**
  * The part of the catalog that a Consul query reads. It determines the query's {@code X-Consul-Index} and the changes that wake it.
  *
@@ -11,7 +13,6 @@ public record BlockingQueryTopic(Kind kind, String name) {
     public static final BlockingQueryTopic NAMES = new BlockingQueryTopic(Kind.NAMES, "");
     public static final BlockingQueryTopic NODES = new BlockingQueryTopic(Kind.NODES, "");
     public static final BlockingQueryTopic EVERYTHING = new BlockingQueryTopic(Kind.EVERYTHING, "");
-    public static final BlockingQueryTopic NOTHING = new BlockingQueryTopic(Kind.NOTHING, "");
 
     public enum Kind {
         SERVICE,
@@ -23,8 +24,7 @@ public record BlockingQueryTopic(Kind kind, String name) {
         NODES_OF_SERVICES,
         /** The checks in the named state, which is not {@code passing} or {@code any}. */
         FAILING_CHECKS,
-        EVERYTHING,
-        NOTHING
+        EVERYTHING
     }
 
     /** Returns the topic of the checks in a state. */
@@ -52,8 +52,7 @@ public record BlockingQueryTopic(Kind kind, String name) {
 
     /** Returns true if a local catalog cannot serve this topic, because the home of its namespace is a remote cluster. */
     public boolean isInRemoteHome(ConsulCatalog catalog) {
-        return kind != Kind.NOTHING
-                && catalog.view().federation().homeOf(catalog.namespace()).isPresent();
+        return catalog.view().federation().homeOf(catalog.namespace()).isPresent();
     }
 
     public static long indexOf(long revision) {
@@ -61,11 +60,13 @@ public record BlockingQueryTopic(Kind kind, String name) {
     }
 
     /**
-     * Converts an index to its {@code X-Consul-Index} value by adding the cluster's bootstrap id, so that a query with another cluster's
+     * Converts an index to its {@code X-Consul-Index} value by adding the cluster's {@linkplain ConsulIndexes#base base}, so that a query with another cluster's
      * index does not block. Index 1 is unchanged: it denotes the empty state, which is the same in every cluster.
      */
     public static long toHeader(long index, AuthorizedConsulCatalog authorized) {
-        return index <= 1 ? index : index + authorized.readView().view().bootstrapId();
+        return index <= 1
+                ? index
+                : index + ConsulIndexes.of(authorized.readView().view()).base();
     }
 
     /**
@@ -74,13 +75,13 @@ public record BlockingQueryTopic(Kind kind, String name) {
      * returns immediately.
      */
     public static long fromHeader(long header, AuthorizedConsulCatalog authorized) {
-        long index = header - authorized.readView().view().bootstrapId();
+        long index = header - ConsulIndexes.of(authorized.readView().view()).base();
         return index > 1 ? index : header;
     }
 
     public long index(ConsulCatalog catalog) {
         long serviceRevision = kind == Kind.SERVICE ? catalog.modifiedRevision(name) : 0;
-        return indexOf(serviceRevision != 0 || kind == Kind.NOTHING ? serviceRevision : catalog.revision());
+        return indexOf(serviceRevision != 0 ? serviceRevision : catalog.revision());
     }
 
     /** Estimates the number of instances in a response. The list of service names counts as a small service. */
@@ -99,7 +100,7 @@ public record BlockingQueryTopic(Kind kind, String name) {
                         + catalog.failingChecks().preserved().size();
             }
             case NODES_OF_SERVICES, EVERYTHING -> catalog.view().size();
-            case NAMES, NOTHING -> 16;
+            case NAMES -> 16;
         };
     }
 
@@ -130,7 +131,6 @@ public record BlockingQueryTopic(Kind kind, String name) {
                         Math.max(
                                 grantsRevision, catalog.failingChecks().in(name).revision());
                     case EVERYTHING -> Math.max(grantsRevision, revisions.anyInstance());
-                    case NOTHING -> 0;
                 });
     }
 }

@@ -42,7 +42,7 @@ public final class BlockingQueryWaiters {
     }
 
     /** Returns the waiters for another catalog, which count against the same limit. */
-    BlockingQueryWaiters sibling() {
+    public BlockingQueryWaiters sibling() {
         return new BlockingQueryWaiters(max, slots);
     }
 

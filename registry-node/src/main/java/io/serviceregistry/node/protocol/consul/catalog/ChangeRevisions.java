@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.consul.catalog;
 
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import org.pcollections.TreePMap;
 
 /**
@@ -34,8 +35,15 @@ public record ChangeRevisions(
 
     /** Returns a hash of everything by which an instance can influence the entry of its node in the list of nodes. */
     static long description(ConsulInstance listing) {
+        ConsulInstanceData.Node node = listing.document().node();
         return new Fingerprint(0)
-                .add(listing.document().node().withSynced(null).toString())
+                .add(node.name())
+                .add(node.address())
+                .add(node.id())
+                .add(node.meta().toString())
+                .add(node.taggedAddresses().toString())
+                .add(node.guest())
+                .add(node.external())
                 .add(listing.isConsulRegistered())
                 .add(listing.followsNode())
                 .value();

@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.core.view.NamespaceSelector;
 import io.serviceregistry.node.protocol.common.ConsulOriginFields;
 import io.serviceregistry.node.protocol.common.WeightUnit;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
@@ -93,6 +94,9 @@ public record ConsulCatalog(
      * a client.
      */
     ConsulCatalog withChanges(List<ChangeSet> sets, CatalogView later) {
+        if (NamespaceSelector.isAll(namespace)) {
+            return of(namespace, build, later); // has no instances, and counts everything as changed
+        }
         ConsulCatalog catalog = new ConsulCatalog(
                 namespace,
                 build,

@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -42,9 +41,11 @@ public final class ConsulCatalogCache extends DerivedCatalogIndex<ConsulCatalog>
     private final CatalogReadSource source;
     private final boolean mirrored;
     private final String namespace;
-    private final AtomicInteger generation = new AtomicInteger();
     private final AtomicBoolean wasAvailable = new AtomicBoolean(true);
+    private volatile long generation = BUILDS.incrementAndGet();
+    private volatile boolean changed = true; // whether the last update has affected this namespace
     private volatile Runnable listener = () -> {};
+    private volatile Runnable stopListening = () -> {};
 
     public ConsulCatalogCache(CatalogReadSource source, boolean mirrored, String namespace, Executor thread) {
         super(subscriber -> source.subscribe(subscriber, thread));
@@ -53,17 +54,40 @@ public final class ConsulCatalogCache extends DerivedCatalogIndex<ConsulCatalog>
         this.namespace = namespace;
     }
 
-    /** Builds the catalog, and calls {@code onChange} whenever {@link #findCurrent} may have another result. It must not block or throw. */
+    /** Builds the catalog, and {@linkplain #listen calls} {@code onChange}. */
     public void start(Runnable onChange) {
-        listener = onChange;
-        source.onAvailabilityChange(() -> {
+        listen(true, onChange);
+        rebuild();
+    }
+
+    /**
+     * Calls {@code onChange} whenever {@link #findCurrent} may have another result. It must not block or throw. The first authorized read
+     * builds the catalog.
+     *
+     * @param anyChange false to skip the changes that affect only other namespaces
+     */
+    public void listen(boolean anyChange, Runnable onChange) {
+        listener = anyChange
+                ? onChange
+                : () -> {
+                    if (changed) {
+                        onChange.run();
+                    }
+                };
+        stopListening = source.onAvailabilityChange(() -> {
             boolean available = source.isAvailable();
             if (wasAvailable.getAndSet(available) != available && available) {
                 rebuild(); // the catalog may have been derived from a diverged state
             }
             onChange.run();
         });
-        rebuild();
+    }
+
+    /** Stops updating the catalog, and calling the listener. No request may use it afterwards. */
+    public void close() {
+        stopListening.run();
+        unsubscribe();
+        listener = () -> {};
     }
 
     public boolean isMirrored() {
@@ -113,8 +137,8 @@ public final class ConsulCatalogCache extends DerivedCatalogIndex<ConsulCatalog>
     }
 
     /** Returns a counter that increases whenever the state may have been replaced, which invalidates cached responses. */
-    public int generation() {
-        return generation.get();
+    public long generation() {
+        return generation;
     }
 
     /** Returns the catalog for a view of this cache's cluster, once it includes the changes of that view. */
@@ -131,13 +155,21 @@ public final class ConsulCatalogCache extends DerivedCatalogIndex<ConsulCatalog>
 
     @Override
     protected ConsulCatalog build(CatalogView view) {
-        generation.incrementAndGet();
-        return ConsulCatalog.of(namespace, new ConsulCatalog.Build(BUILDS.incrementAndGet(), mirrored), view);
+        changed = true;
+        generation = BUILDS.incrementAndGet();
+        return ConsulCatalog.of(namespace, new ConsulCatalog.Build(generation, mirrored), view);
     }
 
     @Override
     protected ConsulCatalog update(ConsulCatalog catalog, List<ChangeSet> changes, CatalogView view) {
-        return catalog.withChanges(changes, view);
+        ConsulCatalog next = catalog.withChanges(changes, view);
+        changed = next.changeRevisions().anyInstance()
+                        != catalog.changeRevisions().anyInstance()
+                || view.permissionsRevision() != catalog.view().permissionsRevision()
+                || !view.federation()
+                        .homeOf(namespace)
+                        .equals(catalog.view().federation().homeOf(namespace));
+        return next;
     }
 
     @Override

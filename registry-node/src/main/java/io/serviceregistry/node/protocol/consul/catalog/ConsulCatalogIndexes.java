@@ -61,7 +61,7 @@ public record ConsulCatalogIndexes(
             return new ConsulCatalogIndexes(byNode, byId, checks, byLowerCaseName, tags, weightMisfits, timed);
         }
         CountingMultimap<String> tagged = tags;
-        for (String tag : listing.document().service().tags()) {
+        for (String tag : listing.tags()) {
             tagged = tagged.add(listing.name(), tag, delta);
         }
         int misfits = WeightUnit.misfits(listing.spec().weight());

@@ -27,6 +27,7 @@ public final class ConsulCatalogUpdater {
 
     private boolean tickScheduled;
     private @Nullable Future<?> nextShortTick;
+    private volatile boolean closed;
 
     public ConsulCatalogUpdater(
             ConsulCatalogCache catalogs,
@@ -52,6 +53,11 @@ public final class ConsulCatalogUpdater {
         if (!tickScheduled && needsTicks()) {
             tick();
         }
+    }
+
+    /** Schedules no further ticks. Thread-safe. */
+    public void close() {
+        closed = true;
     }
 
     private void tick() {
@@ -92,8 +98,8 @@ public final class ConsulCatalogUpdater {
 
     private @Nullable Future<?> schedule(Runnable task, long delayNanos) {
         try {
-            return thread.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException closed) {
+            return closed ? null : thread.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException rejected) {
             return null; // the node is stopping
         }
     }

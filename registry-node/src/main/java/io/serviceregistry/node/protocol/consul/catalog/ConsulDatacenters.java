@@ -147,6 +147,13 @@ public final class ConsulDatacenters {
         all.mirrors().forEach(mirror -> mirror.waiters().stop());
     }
 
+    /** Stops updating the catalogs. No request may be in progress or follow. */
+    public void close() {
+        all.close();
+        local.catalogs().close();
+        all.mirrors().forEach(mirror -> mirror.catalogs().close());
+    }
+
     private List<String> remotes() {
         return federation.remotes(local.catalogs().namespace());
     }

@@ -1,5 +1,7 @@
 package io.serviceregistry.node.protocol.consul.catalog;
 
+import io.serviceregistry.node.protocol.consul.model.ConsulIndexes;
+
 /**
  * The {@code X-Consul-Index} of a query on a mirror.
  *
@@ -13,6 +15,9 @@ package io.serviceregistry.node.protocol.consul.catalog;
 public record MirrorQueryIndex(long index, long variant) {
     private static final int VARIANTS = 1 << 10;
 
+    /** The header holds the index modulo this, because a restore raises the revisions of the remote to 13 digits. */
+    private static final long INDEXES = 1L << 35;
+
     public static MirrorQueryIndex of(long index, BlockingQueryTopic topic, AuthorizedConsulCatalog authorized) {
         ConsulCatalog catalog = authorized.catalog();
         int instances = topic.equals(BlockingQueryTopic.NAMES)
@@ -23,13 +28,20 @@ public record MirrorQueryIndex(long index, long variant) {
         return new MirrorQueryIndex(index, Math.floorMod(variant, VARIANTS));
     }
 
-    /** Parses a client's {@code index} parameter. The index is negative if the value is below the range of the mirrored cluster. */
-    public static MirrorQueryIndex fromHeader(long header, ConsulCatalog catalog) {
-        long value = header - catalog.view().bootstrapId();
-        return new MirrorQueryIndex(Math.floorDiv(value, VARIANTS), Math.floorMod(value, VARIANTS));
+    /**
+     * Parses a client's {@code index} parameter, as the index that is nearest to the topic's current one. The index is negative if the value
+     * is outside the range of the mirrored cluster.
+     */
+    public static MirrorQueryIndex fromHeader(long header, BlockingQueryTopic topic, ConsulCatalog catalog) {
+        long value = header - ConsulIndexes.of(catalog.view()).base();
+        if (value < 0 || value >= INDEXES * VARIANTS) {
+            return new MirrorQueryIndex(-1, 0);
+        }
+        long lowest = topic.index(catalog) - INDEXES / 2;
+        return new MirrorQueryIndex(lowest + Math.floorMod(value / VARIANTS - lowest, INDEXES), value % VARIANTS);
     }
 
     public long toHeader(ConsulCatalog catalog) {
-        return catalog.view().bootstrapId() + index * VARIANTS + variant;
+        return ConsulIndexes.of(catalog.view()).base() + index % INDEXES * VARIANTS + variant;
     }
 }

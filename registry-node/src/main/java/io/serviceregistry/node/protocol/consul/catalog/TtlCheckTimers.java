@@ -8,12 +8,14 @@ import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -23,8 +25,8 @@ import java.util.function.LongSupplier;
  * Expires the Consul TTL checks that are not backed by their instance's lease. An instance has one lease of a second to a day, but a Consul
  * service may have several TTL checks of any length.
  *
- * <p>Each heartbeat of such a check increments a counter in the instance's {@link ConsulInstanceData}. Every node that serves the Consul API measures
- * how long the counter has been unchanged, and marks the check critical on condition that the instance is unchanged. So a lagging or
+ * <p>Each heartbeat of such a check changes its {@linkplain ConsulInstance#timerStart start}. Every node that serves the Consul API measures
+ * how long the start has been unchanged, and marks the check critical on condition that the instance is unchanged. So a lagging or
  * restarted node expires a check late, never early. Confined to the catalog's thread.
  */
 final class TtlCheckTimers {
@@ -51,8 +53,15 @@ final class TtlCheckTimers {
         }
     }
 
-    /** The time at which this node first saw the current heartbeat count of each TTL check of an instance. */
-    private record InstanceTimers(ConsulInstance listing, Map<ConsulInstanceData.CheckLabel, Heartbeat> since) {}
+    /** The time at which this node first saw the current start of each TTL check of an instance. */
+    private record InstanceTimers(ConsulInstance listing, Map<ConsulInstanceData.CheckLabel, Heartbeat> since) {
+        Optional<Heartbeat> findRunning(String checkId, long start) {
+            return since.entrySet().stream()
+                    .filter(timer -> timer.getKey().id().equals(checkId) && listing.timerStart(timer.getKey()) == start)
+                    .map(Map.Entry::getValue)
+                    .findAny();
+        }
+    }
 
     private record Heartbeat(long nanos, long registryMillis) {}
 
@@ -89,8 +98,9 @@ final class TtlCheckTimers {
         }
         Set<InstanceKey> keys = catalog.indexes().instancesWithTimers(group);
         timers.keySet().retainAll(keys);
+        int level = catalog.view().featureLevel();
         for (InstanceKey key : keys) {
-            catalog.view().find(key).ifPresent(view -> expireOverdue(track(view, nowNanos), nowNanos));
+            catalog.view().find(key).ifPresent(view -> expireOverdue(track(view, level, nowNanos), nowNanos));
         }
     }
 
@@ -108,7 +118,7 @@ final class TtlCheckTimers {
                 .reduce(maxNanos, Math::min);
     }
 
-    private InstanceTimers track(InstanceView view, long nowNanos) {
+    private InstanceTimers track(InstanceView view, int featureLevel, long nowNanos) {
         InstanceTimers known = timers.get(view.instance().key());
         if (known != null
                 && known.listing().view().instance().modifiedRevision()
@@ -116,13 +126,18 @@ final class TtlCheckTimers {
             return known;
         }
         ConsulInstance listing = ConsulInstance.of(view);
-        Map<ConsulInstanceData.CheckLabel, Heartbeat> before =
-                known != null && known.listing().leaseId() == listing.leaseId() ? known.since() : Map.of();
+        // A node of an earlier version counts heartbeats from 0 with each lease, so equal starts prove nothing.
+        Optional<InstanceTimers> running = Optional.ofNullable(known)
+                .filter(before -> featureLevel >= FeatureLevel.KEPT_LEASES
+                        || before.listing().leaseId() == listing.leaseId());
         InstanceTimers current = new InstanceTimers(listing, new HashMap<>());
         listing.document().checks().stream()
                 .filter(label -> label.hasTimer() && Group.of(label) == group)
                 .forEach(label -> current.since()
-                        .put(label, before.getOrDefault(label, new Heartbeat(nowNanos, registryMillis.getAsLong()))));
+                        .put(
+                                label,
+                                running.flatMap(before -> before.findRunning(label.id(), listing.timerStart(label)))
+                                        .orElseGet(() -> new Heartbeat(nowNanos, registryMillis.getAsLong()))));
         timers.put(listing.key(), current);
         return current;
     }

@@ -6,9 +6,10 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.internal.consul.ConsulFilterRegexes;
 import io.serviceregistry.node.core.kv.KeyValue;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
-import io.serviceregistry.node.protocol.consul.model.ConsulFilterRegexes;
+import io.serviceregistry.node.protocol.consul.model.ConsulIndexes;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.consul.model.FilterBudget;
@@ -54,8 +55,9 @@ record ConsulEvent(
     /** Returns the event that a request fires, with a new id and without a Lamport time. */
     static ConsulEvent of(ConsulRequest call, RandomGenerator random) {
         byte[] payload = call.request().content().array();
-        // The index of an event must be positive, because some clients read it as a signed number.
-        String id = new UUID(random.nextLong() >>> 1, random.nextLong() >>> 1).toString();
+        // The two halves of the id determine the index. An empty list has the index 1.
+        long high = random.nextLong();
+        String id = new UUID(high, high ^ random.nextLong(2, ConsulIndexes.LIMIT)).toString();
         ConsulEvent event = new ConsulEvent(
                 id,
                 call.name(),
@@ -120,8 +122,7 @@ record ConsulEvent(
                         || services.get()
                                 .anyMatch(service -> filters.get(1).test(service.name())
                                         && (tagFilter.isEmpty()
-                                                || service.document().service().tags().stream()
-                                                        .anyMatch(filters.get(2)))));
+                                                || service.tags().stream().anyMatch(filters.get(2)))));
     }
 
     ObjectNode toJson() {

@@ -3,6 +3,7 @@ package io.serviceregistry.node.protocol.consul.kv;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
@@ -25,12 +26,15 @@ import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.core.view.NamespaceSelector;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulIndexes;
 import io.serviceregistry.node.protocol.consul.model.ConsulReadOptions;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.protocol.http.SharedResponseCache;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +43,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Serves {@code /v1/kv}. The {@code X-Consul-Index} of a read is the revision of the last write or deletion of its key or prefix, so a write
+ * Serves {@code /v1/kv}. The {@code X-Consul-Index} of a read is the {@linkplain ConsulIndexes index} of the last write or deletion of its key or prefix, so a write
  * elsewhere in the store neither wakes a blocking query nor changes its index. Thread-safe and non-blocking.
  */
 record ConsulKeyHandler(
@@ -48,7 +52,7 @@ record ConsulKeyHandler(
 
     /** Identifies the requests that can share a list. {@code generation} changes whenever the state is replaced. */
     private record ListKey(
-            int generation,
+            long generation,
             QualifiedName prefix,
             boolean keysOnly,
             String separator,
@@ -71,15 +75,19 @@ record ConsulKeyHandler(
 
     private CompletableFuture<HttpResponse> get(ConsulRequest call, QualifiedName key) {
         ConsulReadOptions options = ConsulReadOptions.of(call);
-        Predicate<CatalogView> isChanged =
-                view -> view.keys().keyRevision(key) > options.index() || isFromOtherCluster(options, view.keys());
+        Predicate<CatalogView> isChanged = view -> {
+            ConsulIndexes indexes = ConsulIndexes.of(view);
+            return indexes.isForeign(options, view.keys().revision())
+                    || indexes.toIndex(view.keys().keyRevision(key)) > options.index();
+        };
         return keys.get(
                         call.caller(),
                         key,
                         options.consistency(),
                         responses.waitFor(call, options, ChangeTopic.key(key), isChanged))
                 .thenCompose(result -> {
-                    long index = result.from().view().keys().keyRevision(key);
+                    ConsulIndexes indexes = ConsulIndexes.of(result.from().view());
+                    long index = indexes.toIndex(result.from().view().keys().keyRevision(key));
                     KeyValue entry = result.entry().orElse(null);
                     ResponseHeadersBuilder headers = responses.headers(
                             entry == null ? HttpStatus.NOT_FOUND : HttpStatus.OK, call, result.from(), index);
@@ -94,7 +102,7 @@ record ConsulKeyHandler(
                                 responses.lookups(),
                                 bytes,
                                 headers,
-                                ConsulKvResponses.array(Stream.of(entry).map(ConsulKvResponses::entry)));
+                                ConsulKvResponses.array(Stream.of(ConsulKvResponses.entry(entry, indexes))));
                     }
                     // A browser must not run a stored value with this node's origin.
                     headers.contentType(MediaType.PLAIN_TEXT_UTF_8)
@@ -111,18 +119,26 @@ record ConsulKeyHandler(
 
     private CompletableFuture<HttpResponse> list(ConsulRequest call, QualifiedName prefix) {
         ConsulReadOptions options = ConsulReadOptions.of(call);
-        Predicate<CatalogView> isChanged = view -> isFromOtherCluster(options, view.keys())
-                || !view.keys()
-                        .isUnchangedSince(
-                                prefix, Math.min(options.index(), view.keys().revision()));
+        boolean everywhere = NamespaceSelector.isAll(prefix.namespace());
+        Predicate<CatalogView> isChanged = view -> {
+            ConsulIndexes indexes = ConsulIndexes.of(view);
+            long revision = view.keys().revision();
+            long known = Math.min(indexes.toRevision(options.index()), revision);
+            return indexes.isForeign(options, revision)
+                    || (everywhere ? known < revision : !view.keys().isUnchangedSince(prefix, known));
+        };
         // Consul also accepts its former misspelling.
         String separator = call.has("separator") ? call.parameter("separator") : call.parameter("seperator");
-        int generation = catalogs.generation();
+        long generation = catalogs.generation();
         return keys.view(
                         call.caller(),
                         prefix.namespace(),
                         options.consistency(),
-                        responses.waitFor(call, options, ChangeTopic.keyPrefix(prefix), isChanged))
+                        responses.waitFor(
+                                call,
+                                options,
+                                everywhere ? ChangeTopic.ALL_KEYS : ChangeTopic.keyPrefix(prefix),
+                                isChanged))
                 .thenCompose(from -> {
                     boolean filtered = !from.permissions()
                             .allows(RequiredPermission.of(AccessVerb.KV_READ, AccessScope.ofPrefix(prefix)));
@@ -133,7 +149,9 @@ record ConsulKeyHandler(
                             separator,
                             filtered ? Optional.of(from.permissions().rules()) : Optional.empty());
                     KeyValueImage store = from.view().keys();
-                    long count = store.withPrefix(prefix).size();
+                    long count = withPrefix(store, prefix)
+                            .mapToLong(Collection::size)
+                            .sum();
                     long bytes = ConsulKvResponses.estimate(
                             count,
                             key.keysOnly() || count == 0
@@ -163,7 +181,10 @@ record ConsulKeyHandler(
 
     private static SharedResponseCache.Content content(ListKey list, AuthorizedReadView from) {
         KeyValueImage store = from.view().keys();
-        List<KeyValue> entries = store.withPrefix(list.prefix()).values().stream()
+        ConsulIndexes indexes = ConsulIndexes.of(from.view());
+        boolean everywhere = NamespaceSelector.isAll(list.prefix().namespace());
+        List<KeyValue> entries = withPrefix(store, list.prefix())
+                .flatMap(Collection::stream)
                 .filter(entry -> KeyValueOperations.mayRead(from, entry.key()))
                 .toList();
         boolean missing =
@@ -172,13 +193,27 @@ record ConsulKeyHandler(
                 ? entries.stream()
                         .map(entry -> upToSeparator(entry.key().name(), list))
                         .distinct()
-                : entries.stream().map(ConsulKvResponses::entry);
+                : entries.stream().map(entry -> {
+                    ObjectNode json = ConsulKvResponses.entry(entry, indexes);
+                    return everywhere ? json.put("Namespace", entry.key().namespace()) : json;
+                });
         return new SharedResponseCache.Content(
                 store.revision(),
                 ResponseHeaders.builder(missing ? HttpStatus.NOT_FOUND : HttpStatus.OK)
-                        .addLong("X-Consul-Index", store.prefixRevision(list.prefix()))
+                        .addLong(
+                                "X-Consul-Index",
+                                indexes.toIndex(everywhere ? store.revision() : store.prefixRevision(list.prefix())))
                         .build(),
                 missing ? out -> {} : ConsulKvResponses.json(ConsulKvResponses.array(elements)));
+    }
+
+    /** Returns the entries with a prefix in each namespace that it selects. */
+    private static Stream<Collection<KeyValue>> withPrefix(KeyValueImage store, QualifiedName prefix) {
+        Stream<String> namespaces = NamespaceSelector.isAll(prefix.namespace())
+                ? store.namespacesAfter("").filter(each -> NamespaceSelector.covers(prefix.namespace(), each))
+                : Stream.of(prefix.namespace());
+        return namespaces.map(
+                each -> store.withPrefix(new QualifiedName(each, prefix.name())).values());
     }
 
     private static String upToSeparator(String key, ListKey list) {
@@ -186,14 +221,6 @@ record ConsulKeyHandler(
                 ? -1
                 : key.indexOf(list.separator(), list.prefix().name().length());
         return at < 0 ? key : key.substring(0, at + list.separator().length());
-    }
-
-    /**
-     * Returns true if the client's index is ahead of the cluster. Such a query must not block, because clients reset when they receive a
-     * lower index. A stale read may be ahead merely because this node lags, and some clients send the last index plus one.
-     */
-    private static boolean isFromOtherCluster(ConsulReadOptions options, KeyValueImage store) {
-        return !options.stale() && options.index() - 1 > store.revision();
     }
 
     private CompletableFuture<Boolean> put(ConsulRequest call, String key) {
@@ -210,7 +237,7 @@ record ConsulKeyHandler(
         if (!call.has("acquire") && !call.has("release")) {
             KeyOperation set = new KeyOperation(Type.SET, key, value, flags, 0);
             return call.has("cas")
-                    ? tryWrite(call, KeyOperation.of(Type.CHECK_REVISION, key, unsigned(call, "cas")), set)
+                    ? tryWrite(call, KeyOperation.of(Type.CHECK_REVISION, key, expectedRevision(call, key)), set)
                     : tryWrite(call, set);
         }
         String session = call.parameter(call.has("acquire") ? "acquire" : "release");
@@ -238,12 +265,20 @@ record ConsulKeyHandler(
         if (!call.has("cas")) {
             return tryWrite(call, delete);
         }
-        long revision = unsigned(call, "cas");
+        long revision = expectedRevision(call, key);
         // Consul reports success for any index if the key does not exist.
         return tryWrite(call, KeyOperation.of(Type.CHECK_REVISION, key, revision), delete)
                 .thenCompose(deleted -> deleted || revision == 0
                         ? completedFuture(deleted)
                         : tryWrite(call, KeyOperation.of(Type.CHECK_REVISION, key, 0), delete));
+    }
+
+    /** The local state suffices, because only a key that is unchanged since a restore is looked up, and apply checks the revision. */
+    private long expectedRevision(ConsulRequest call, String key) {
+        CatalogView view = keys.localView();
+        return ConsulIndexes.of(view)
+                .expectedRevision(
+                        unsigned(call, "cas"), view.keys().entries().get(new QualifiedName(catalogs.namespace(), key)));
     }
 
     /** Applies a transaction, and returns false if one of its conditions does not hold. */
@@ -259,11 +294,11 @@ record ConsulKeyHandler(
 
     /** Returns the requested key or prefix. Consul redirects a path with repeated slashes to the path with single ones. */
     private QualifiedName key(ConsulRequest call) {
-        return LockAndKeyValidator.prefix(
-                "key",
-                new QualifiedName(
-                        catalogs.namespace(),
-                        SLASHES.matcher('/' + call.name()).replaceAll("/").substring(1)));
+        String name = SLASHES.matcher('/' + call.name()).replaceAll("/").substring(1);
+        return new QualifiedName(
+                catalogs.namespace(),
+                LockAndKeyValidator.prefix("key", new QualifiedName("default", name))
+                        .name());
     }
 
     private static void requireAtMostOne(ConsulRequest call, String... parameters) {

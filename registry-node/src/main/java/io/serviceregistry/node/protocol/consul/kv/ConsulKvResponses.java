@@ -14,6 +14,7 @@ import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.common.ChangeTopic;
 import io.serviceregistry.node.core.kv.KeyValue;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.protocol.consul.model.ConsulIndexes;
 import io.serviceregistry.node.protocol.consul.model.ConsulReadOptions;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
@@ -158,7 +159,7 @@ final class ConsulKvResponses {
     }
 
     /** Returns an entry in Consul's format, in which an empty value is null. */
-    static ObjectNode entry(KeyValue entry) {
+    static ObjectNode entry(KeyValue entry, ConsulIndexes indexes) {
         ObjectNode json = JSON.createObjectNode()
                 .put("LockIndex", entry.lockIndex())
                 .put("Key", entry.key().name())
@@ -167,7 +168,8 @@ final class ConsulKvResponses {
         if (entry.sessionId() != 0) {
             json.put("Session", ConsulSession.uuid(entry.sessionId()));
         }
-        return json.put("CreateIndex", entry.createdRevision()).put("ModifyIndex", entry.modifiedRevision());
+        return json.put("CreateIndex", indexes.ofKey(entry.createdRevision()))
+                .put("ModifyIndex", indexes.ofKey(entry.modifiedRevision()));
     }
 
     /** Returns the estimated size of the JSON of entries with a given total size. Base64 adds a third. */

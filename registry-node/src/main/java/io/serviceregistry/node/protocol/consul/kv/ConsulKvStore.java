@@ -10,6 +10,7 @@ import io.serviceregistry.node.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** Serves Consul's {@code kv}, {@code txn}, {@code session} and {@code event} endpoints from the registry's state. Thread-safe and non-blocking. */
@@ -29,14 +30,18 @@ public final class ConsulKvStore {
     private final ConsulEventHandler events;
     private final ConsulSessionInvalidator invalidator;
 
-    /** Creates the endpoints. {@code random} must be thread-safe. */
+    /**
+     * Creates the endpoints. {@code random} must be thread-safe. {@code otherNamespaces} is called with each other namespace that has a
+     * Consul session, after a change of the catalog.
+     */
     public ConsulKvStore(
             ApiOperations operations,
             ConsulCatalogCache catalogs,
             ConsensusView consensus,
             Threads threads,
             Clock clock,
-            RandomGenerator random) {
+            RandomGenerator random,
+            Consumer<String> otherNamespaces) {
         ConsulKvResponses responses = new ConsulKvResponses(
                 threads.lookups(), threads.lists(), () -> consensus.leaderId().isPresent(), random);
         ConsulKeyWriter writer = new ConsulKeyWriter(operations.keys());
@@ -45,8 +50,8 @@ public final class ConsulKvStore {
                 new ConsulTransactionHandler(operations.discovery().catalog(), catalogs.namespace(), writer, responses);
         this.sessions = new ConsulSessionHandler(operations, catalogs, responses);
         this.events = new ConsulEventHandler(operations, catalogs, writer, responses, clock, random);
-        this.invalidator =
-                new ConsulSessionInvalidator(catalogs, operations.locks(), consensus, threads.sessions(), clock);
+        this.invalidator = new ConsulSessionInvalidator(
+                catalogs, operations.locks(), consensus, threads.sessions(), clock, otherNamespaces);
     }
 
     public CompletableFuture<HttpResponse> serve(ConsulRequest call) {
@@ -72,8 +77,8 @@ public final class ConsulKvStore {
         invalidator.onCatalogChange();
     }
 
-    /** Destroys the sessions that the caller may use on a Consul node that it has deregistered. */
-    public CompletableFuture<Void> onNodeDeregistered(ApiCaller caller, String node) {
+    /** Destroys the sessions that the caller may use on a Consul node that it has deregistered. Returns true if it had any. */
+    public CompletableFuture<Boolean> onNodeDeregistered(ApiCaller caller, String node) {
         return sessions.destroyAll(caller, node);
     }
 }

@@ -14,6 +14,7 @@ import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.lock.SessionSpec;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulIndexes;
 import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
 import io.serviceregistry.node.protocol.consul.model.GoDurationParser;
 import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
@@ -75,6 +76,9 @@ record ConsulSession(
                 : List.of(SERF_HEALTH);
         // Clients disable the default check with an empty or null Checks or NodeChecks.
         boolean noChecks = checks.isEmpty() && hasField(json, "Checks");
+        if ("".equals(json.path("Node").textValue())) { // as in Consul, only an omitted node means that of the caller
+            throw new ConsulApiException(500, "Must provide Node");
+        }
         String node = body.text("Node", defaultNode);
         ConsulSession session = new ConsulSession(
                 body.text("Name"),
@@ -142,6 +146,11 @@ record ConsulSession(
                 text.length() > LockAndKeyValidator.MAX_NAME_BYTES
                         ? text.substring(0, LockAndKeyValidator.MAX_NAME_BYTES) + "..."
                         : text);
+    }
+
+    /** Returns true if a session was created through the Consul API. */
+    static boolean isConsulSession(LockSession session) {
+        return session.spec().name().name().startsWith(NAME_PREFIX);
     }
 
     static QualifiedName nativeName(String namespace, String node) {
@@ -221,7 +230,7 @@ record ConsulSession(
     }
 
     /** Returns a session in the format of Consul's responses. */
-    static ObjectNode toJson(LockSession session) {
+    static ObjectNode toJson(LockSession session, ConsulIndexes indexes) {
         ConsulSession fields = of(session);
         ObjectNode json = JSON.createObjectNode()
                 .put("ID", uuid(session.id()))
@@ -241,7 +250,8 @@ record ConsulSession(
         if (!fields.checks.isEmpty()) {
             json.putPOJO("Checks", fields.checks);
         }
-        return json.put("CreateIndex", session.createdRevision()).put("ModifyIndex", session.createdRevision());
+        long index = indexes.toIndex(session.createdRevision());
+        return json.put("CreateIndex", index).put("ModifyIndex", index);
     }
 
     /** Returns true if a field is present, even with the value null. */

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
@@ -22,8 +23,10 @@ import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.core.view.NamespaceSelector;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulIndexes;
 import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
 import io.serviceregistry.node.protocol.consul.model.ConsulReadOptions;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
@@ -74,7 +77,9 @@ record ConsulSessionHandler(ApiOperations operations, ConsulCatalogCache catalog
                                 if (!renewed.exceptions().unknown().isEmpty()) {
                                     throw notFound(call);
                                 }
-                                return ConsulKvResponses.small(List.of(ConsulSession.toJson(session)));
+                                return ConsulKvResponses.small(List.of(ConsulSession.toJson(
+                                        session,
+                                        ConsulIndexes.of(operations.keys().localView()))));
                             });
                 });
     }
@@ -84,8 +89,8 @@ record ConsulSessionHandler(ApiOperations operations, ConsulCatalogCache catalog
                 .thenApply(closed -> ConsulKvResponses.small(true));
     }
 
-    /** Destroys the sessions of a Consul node that the caller may use, one at a time. */
-    CompletableFuture<Void> destroyAll(ApiCaller caller, String node) {
+    /** Destroys the sessions of a Consul node that the caller may use, one at a time. Returns true if there were any. */
+    CompletableFuture<Boolean> destroyAll(ApiCaller caller, String node) {
         QualifiedName name = ConsulSession.nativeName(catalogs.namespace(), node);
         return operations
                 .discovery()
@@ -93,13 +98,14 @@ record ConsulSessionHandler(ApiOperations operations, ConsulCatalogCache catalog
                 .viewToWrite(caller, ReadConsistencyParameters.LINEARIZABLE, RequiredPermission.ANY_GRANT)
                 .thenComposeAsync(
                         from -> {
-                            CompletableFuture<Void> done = completedFuture(null);
+                            CompletableFuture<Boolean> done = completedFuture(false);
                             for (LockSession session : visible(from)
                                     .filter(each -> each.spec().name().equals(name)
                                             && ConsulSession.of(each).node().equals(node))
                                     .toList()) {
-                                done = done.thenCompose(
-                                        before -> close(operations.locks(), caller, name.namespace(), session.id()));
+                                done = done.thenCompose(before ->
+                                                close(operations.locks(), caller, name.namespace(), session.id()))
+                                        .thenApply(closed -> true);
                             }
                             return done;
                         },
@@ -172,37 +178,52 @@ record ConsulSessionHandler(ApiOperations operations, ConsulCatalogCache catalog
 
     private CompletableFuture<AuthorizedReadView> read(ConsulRequest call) {
         ConsulReadOptions options = ConsulReadOptions.of(call);
-        Predicate<CatalogView> isChanged =
-                view -> options.stale() ? index(view) > options.index() : index(view) != options.index();
+        Predicate<CatalogView> isChanged = view -> options.stale()
+                ? index(view) > options.index()
+                        || ConsulIndexes.of(view)
+                                .isForeign(options, view.locks().revision())
+                : index(view) != options.index();
         return operations
                 .locks()
                 .view(
                         call.caller(),
                         catalogs.namespace(),
                         options.consistency(),
-                        responses.waitFor(call, options, ChangeTopic.sessions(catalogs.namespace()), isChanged));
+                        responses.waitFor(
+                                call,
+                                options,
+                                isEverywhere() ? ChangeTopic.ALL_SESSIONS : ChangeTopic.sessions(catalogs.namespace()),
+                                isChanged));
     }
 
     private CompletableFuture<HttpResponse> respond(
             ConsulRequest call, AuthorizedReadView from, Executor thread, long count, Stream<LockSession> sessions) {
         ResponseHeadersBuilder headers = responses.headers(HttpStatus.OK, call, from, index(from.view()));
         return ConsulKvResponses.sendJson(
-                call,
-                thread,
-                (count + 1) * SESSION_BYTES,
-                headers,
-                ConsulKvResponses.array(sessions.map(ConsulSession::toJson)));
+                call, thread, (count + 1) * SESSION_BYTES, headers, ConsulKvResponses.array(sessions.map(session -> {
+                    ObjectNode json = ConsulSession.toJson(session, ConsulIndexes.of(from.view()));
+                    return isEverywhere()
+                            ? json.put("Namespace", session.spec().name().namespace())
+                            : json;
+                })));
+    }
+
+    private boolean isEverywhere() {
+        return NamespaceSelector.isAll(catalogs.namespace());
     }
 
     private Stream<LockSession> visible(AuthorizedReadView from) {
-        return from.view().locks().sessions().values().stream()
-                .filter(session -> session.spec().name().namespace().equals(catalogs.namespace())
+        return from.view()
+                .locks()
+                .openSessionsAfter(0)
+                .filter(session -> NamespaceSelector.covers(
+                                catalogs.namespace(), session.spec().name().namespace())
                         && LockOperations.mayUse(from, session.spec().name()));
     }
 
     /** Clients treat an index of 0 as an error. */
     private static long index(CatalogView view) {
-        return Math.max(1, view.locks().revision());
+        return Math.max(1, ConsulIndexes.of(view).toIndex(view.locks().revision()));
     }
 
     private static ConsulApiException notFound(ConsulRequest call) {

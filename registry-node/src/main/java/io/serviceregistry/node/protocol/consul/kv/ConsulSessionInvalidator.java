@@ -24,6 +24,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +58,7 @@ final class ConsulSessionInvalidator {
     private final ConsensusView consensus;
     private final ScheduledExecutorService thread;
     private final Clock clock;
+    private final Consumer<String> otherNamespaces;
     private final AtomicBoolean scanScheduled = new AtomicBoolean();
     private volatile long pauseUntilNanos;
 
@@ -76,7 +78,9 @@ final class ConsulSessionInvalidator {
             LockOperations locks,
             ConsensusView consensus,
             ScheduledExecutorService thread,
-            Clock clock) {
+            Clock clock,
+            Consumer<String> otherNamespaces) {
+        this.otherNamespaces = otherNamespaces;
         this.catalogs = catalogs;
         this.locks = locks;
         this.consensus = consensus;
@@ -107,7 +111,14 @@ final class ConsulSessionInvalidator {
         Map<String, Map<String, CheckStatus>> statuses = new HashMap<>();
         ChangeRevisions changes = catalog.changeRevisions();
         for (LockSession stored : catalog.view().locks().sessions().values()) {
-            if (!stored.spec().name().namespace().equals(catalog.namespace()) || invalid.contains(stored.id())) {
+            String namespace = stored.spec().name().namespace();
+            if (!namespace.equals(catalog.namespace())) {
+                if (ConsulSession.isConsulSession(stored)) {
+                    otherNamespaces.accept(namespace);
+                }
+                continue;
+            }
+            if (invalid.contains(stored.id())) {
                 continue;
             }
             ConsulSession known = valid.get(stored.id());

@@ -15,6 +15,7 @@ import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.consul.kv.ConsulTransaction.Operation;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulIndexes;
 import io.serviceregistry.node.protocol.consul.model.ConsulReadOptions;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import java.util.Optional;
@@ -33,6 +34,7 @@ record ConsulTransactionHandler(
     private static final int MAX_RETRIES = 32;
 
     CompletableFuture<HttpResponse> serve(ConsulRequest call) {
+        writer.keys().requireEnabled();
         ConsulReadOptions options = ConsulReadOptions.of(call);
         ConsulTransaction transaction = ConsulTransaction.parse(namespace, call.json());
         return transaction.isReadOnly() ? read(call, transaction, options) : write(call, transaction, MAX_RETRIES);
@@ -47,7 +49,10 @@ record ConsulTransactionHandler(
                             CatalogView state = from.view();
                             ConsulTransactionPlan plan = new ConsulTransactionPlan(transaction, namespace, state);
                             ResponseHeadersBuilder headers = responses.headers(
-                                    status(plan), call, from, state.keys().revision());
+                                    status(plan),
+                                    call,
+                                    from,
+                                    ConsulIndexes.of(state).toIndex(state.keys().revision()));
                             return ConsulKvResponses.sendJson(
                                     call, thread(transaction), plan.estimatedBytes(), headers, json -> {
                                         json.writeStartObject();

@@ -13,6 +13,7 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.consul.kv.ConsulTransaction.Operation;
 import io.serviceregistry.node.protocol.consul.kv.ConsulTransaction.Verb;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulIndexes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,6 +38,7 @@ final class ConsulTransactionPlan {
     private record Result(Collection<KeyValue> entries, boolean withValues) {}
 
     private final KeyValueImage before;
+    private final ConsulIndexes indexes;
     private final TransactionEvaluator evaluator;
     private final List<Failure> failures = new ArrayList<>();
     private final List<Result> results = new ArrayList<>();
@@ -46,6 +48,7 @@ final class ConsulTransactionPlan {
 
     ConsulTransactionPlan(ConsulTransaction transaction, String namespace, CatalogView state) {
         this.before = state.keys();
+        this.indexes = ConsulIndexes.of(state);
         this.operations = transaction.operations();
         // Only apply decides about lock delays, because the time of a view does not advance while the log is idle.
         this.evaluator =
@@ -114,7 +117,7 @@ final class ConsulTransactionPlan {
                         applied(entry.modifiedRevision(), revision),
                         entry.sessionId(),
                         entry.lockIndex());
-                json.writeObject(Map.of("KV", ConsulKvResponses.entry(shown)));
+                json.writeObject(Map.of("KV", ConsulKvResponses.entry(shown, indexes)));
             }
         }
         json.writeEndArray();
@@ -160,17 +163,15 @@ final class ConsulTransactionPlan {
         return null;
     }
 
-    private static @Nullable String check(Operation operation, @Nullable KeyValue current) {
+    private @Nullable String check(Operation operation, @Nullable KeyValue current) {
         String key = quote(operation.key().name());
         long revision = current == null ? 0 : current.modifiedRevision();
+        boolean hasIndex = revision == indexes.expectedRevision(operation.index(), current);
         String session = current == null || current.sessionId() == 0 ? "" : ConsulSession.uuid(current.sessionId());
         return switch (operation.verb()) {
             case SET, DELETE, DELETE_TREE, GET_TREE, GET_OR_EMPTY -> null;
-            case CAS -> unless(revision == operation.index(), "failed to set key " + key + ", index is stale");
-            case DELETE_CAS ->
-                unless(
-                        current == null || revision == operation.index(),
-                        "failed to delete key " + key + ", index is stale");
+            case CAS -> unless(hasIndex, "failed to set key " + key + ", index is stale");
+            case DELETE_CAS -> unless(current == null || hasIndex, "failed to delete key " + key + ", index is stale");
             case LOCK, UNLOCK -> unless(!operation.session().isEmpty(), "missing session");
             case GET -> unless(current != null, "key " + key + " doesn't exist");
             case CHECK_NOT_EXISTS -> unless(current == null, "key " + key + " exists");
@@ -178,8 +179,9 @@ final class ConsulTransactionPlan {
                 current == null
                         ? "failed to check index, key " + key + " doesn't exist"
                         : unless(
-                                revision == operation.index(),
-                                "failed index check for key " + key + ", current modify index " + revision + " != "
+                                hasIndex,
+                                "failed index check for key " + key + ", current modify index "
+                                        + indexes.toIndex(revision) + " != "
                                         + Long.toUnsignedString(operation.index()));
             case CHECK_SESSION ->
                 current == null

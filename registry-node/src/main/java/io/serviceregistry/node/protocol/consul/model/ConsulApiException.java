@@ -1,13 +1,17 @@
 package io.serviceregistry.node.protocol.consul.model;
 
+import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpResponse;
-import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.common.ResponseHeadersBuilder;
+import io.serviceregistry.internal.consul.ConsulHeaders;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.error.ClusterNotMirroredException;
 import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
@@ -34,12 +38,20 @@ public final class ConsulApiException extends RuntimeException {
         return new ConsulApiException(400, text);
     }
 
+    static ConsulApiException invalid(String field, String value, String expected) {
+        return invalid("Invalid " + field + ": " + MessageEscaper.quote(value) + " (expected: " + expected + ')');
+    }
+
     /** Returns Consul's 404 error for an unknown id. {@code kind} is {@code service} or {@code check}. */
     public static ConsulApiException unknown(String kind, String id) {
         return new ConsulApiException(
                 404,
                 "Unknown %s ID %s. Ensure that the %s ID is passed, not the %s name."
                         .formatted(kind, MessageEscaper.quote(id), kind, kind));
+    }
+
+    public static ConsulApiException unknownNode(String name) {
+        return new ConsulApiException(404, "Unknown node " + MessageEscaper.quote(name));
     }
 
     /** Converts any exception to a Consul error. Consul clients retry after a 500, and handle neither 401 nor 503. */
@@ -88,7 +100,21 @@ public final class ConsulApiException extends RuntimeException {
         return status;
     }
 
-    public HttpResponse toResponse() {
-        return HttpResponse.of(HttpStatus.valueOf(status), MediaType.PLAIN_TEXT_UTF_8, String.valueOf(getMessage()));
+    /** Returns the response to a request that failed with any exception. */
+    public static HttpResponse responseTo(Throwable thrown) {
+        ConsulApiException error = of(thrown);
+        ResponseHeadersBuilder headers = ResponseHeaders.builder(error.status).contentType(MediaType.PLAIN_TEXT_UTF_8);
+        if (isNotServing(ApiErrors.cause(thrown))) {
+            headers.set(ConsulHeaders.NOT_SERVING, "true");
+        }
+        return HttpResponse.of(headers.build(), HttpData.ofUtf8(String.valueOf(error.getMessage())));
+    }
+
+    private static boolean isNotServing(Throwable cause) {
+        return cause instanceof NotServingException
+                || cause instanceof NoQuorumException
+                || (cause instanceof NotProposedException not
+                        && (not.reason() == NotProposedException.Reason.NO_LEADER
+                                || not.reason() == NotProposedException.Reason.STOPPING));
     }
 }

@@ -2,8 +2,12 @@ package io.serviceregistry.node.protocol.consul.model;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.serviceregistry.internal.ProbeSyntax;
 import io.serviceregistry.internal.consul.ConsulCheckTarget;
 import io.serviceregistry.internal.consul.ConsulCheckTiming;
+import io.serviceregistry.internal.consul.ConsulProbe;
+import io.serviceregistry.internal.consul.ConsulServiceDefinition;
+import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
@@ -12,6 +16,7 @@ import io.serviceregistry.node.core.catalog.ProbeSpec;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,8 +61,11 @@ public record ConsulCheckDefinition(
                     "Invalid check: one of TTL, HTTP, TCP and GRPC is expected; other kinds are not supported");
         }
         String type = types.get(0);
-        ConsulProbeDefinition probed =
-                type.equals(ConsulInstanceData.CheckLabel.TTL) ? null : ConsulProbeDefinition.read(type, check, agent);
+        ConsulProbe probed =
+                type.equals(ConsulInstanceData.CheckLabel.TTL) ? null : ConsulProbe.read(type, check, agent);
+        if (probed != null && !isValid(probed)) {
+            throw ConsulProbe.invalidTarget(type, check);
+        }
         long removeAfter = Math.min(MAX_REMOVE_AFTER_MILLIS, ConsulCheckTiming.deregisterAfterMillis(check));
         ConsulCheckDefinition definition = new ConsulCheckDefinition(
                 new ConsulInstanceData.CheckLabel(
@@ -68,7 +76,7 @@ public record ConsulCheckDefinition(
                         added),
                 status(check.text("Status", "critical")),
                 "",
-                probed == null ? null : probed.probe(),
+                probed == null ? null : toSpec(probed),
                 probed == null ? "" : probed.target(),
                 check.millis("TTL"),
                 removeAfter);
@@ -76,8 +84,30 @@ public record ConsulCheckDefinition(
                 .toArray(String[]::new));
         String idField =
                 Stream.of("CheckID", "ID").filter(check::has).findFirst().orElse("Name");
-        ConsulRegistration.requirePathSafe(idField, definition.label.id());
+        ConsulServiceDefinition.requirePathSafe(check, idField, definition.label.id());
         return definition;
+    }
+
+    private static boolean isValid(ConsulProbe probe) {
+        String server = ProbeSyntax.withoutServerName(probe.target());
+        return ParsedEndpoint.isValid(server)
+                && ParsedEndpoint.of(server).host().equalsIgnoreCase(probe.host());
+    }
+
+    private static ProbeSpec toSpec(ConsulProbe probe) {
+        return new ProbeSpec(
+                ProbeSpec.Kind.valueOf(probe.type().toUpperCase(Locale.ROOT)),
+                "",
+                probe.path(),
+                probe.method(),
+                probe.headers(),
+                probe.statuses(),
+                "",
+                probe.skipVerify(),
+                probe.intervalMillis(),
+                probe.timeoutMillis(),
+                probe.successes(),
+                probe.failures());
     }
 
     /** Parses a check of {@code catalog/register}, which only records a status and is never run. */
@@ -146,6 +176,11 @@ public record ConsulCheckDefinition(
     /** Returns this check without {@code DeregisterCriticalServiceAfter}, which Consul ignores for the checks of a node. */
     public ConsulCheckDefinition withoutRemoval() {
         return new ConsulCheckDefinition(label, status, output, probe, target, ttlMillis, 0);
+    }
+
+    ConsulCheckDefinition withTimerStart(long start) {
+        return new ConsulCheckDefinition(
+                label.withTimer(0, start), status, output, probe, target, ttlMillis, removeAfterMillis);
     }
 
     HealthCheck toCheck(String name, String endpoint) {

@@ -80,6 +80,15 @@ public record ConsulInstance(
         return document.service().id();
     }
 
+    /** Returns the tags as they were registered, without those that the registry withholds. */
+    public List<String> tags() {
+        List<String> registered = document.service().tags();
+        List<String> withheld = spec().exclusive().withheld();
+        return withheld.isEmpty()
+                ? registered
+                : registered.stream().filter(tag -> !withheld.contains(tag)).toList();
+    }
+
     public boolean isConsulRegistered() {
         return spec().origin().protocol().equals(ConsulInstanceData.PROTOCOL);
     }
@@ -216,6 +225,18 @@ public record ConsulInstance(
     }
 
     /**
+     * Returns a number that changes whenever the timer of a TTL check restarts, and only then: the revision before the restart, or the
+     * negated id of the lease with which the check was first registered.
+     */
+    public long timerStart(ConsulInstanceData.CheckLabel label) {
+        return label.beats() == 0 ? -leaseId() : label.beats();
+    }
+
+    long nextTimerStart() {
+        return view.instance().modifiedRevision();
+    }
+
+    /**
      * Returns the update that sets the result of a TTL check with its own timer and restarts the timer. The update is conditional on the
      * instance's current revision.
      */
@@ -233,7 +254,7 @@ public record ConsulInstance(
                 null,
                 checks,
                 UpdateInstance.KEEP_WEIGHT,
-                document.withHeartbeat(label).toOrigin());
+                document.withTimerStart(label, nextTimerStart()).toOrigin());
     }
 
     /** Returns true if the service has a good result that only a client's report can end: that of a check, or of having no check. */

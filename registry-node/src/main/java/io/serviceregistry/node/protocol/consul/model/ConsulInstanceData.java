@@ -6,7 +6,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.serviceregistry.internal.consul.ConsulMapping;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
+import io.serviceregistry.node.api.view.BoundedCache;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.CheckStatus;
@@ -14,6 +16,7 @@ import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.protocol.common.ConsulOriginFields;
+import java.io.UncheckedIOException;
 import java.net.URLDecoder;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +47,10 @@ public record ConsulInstanceData(
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
+
+    /** Parsed documents, weighed by their length. A write reads an instance's document several times in a row. */
+    private static final BoundedCache<String, ConsulInstanceData> RECENT =
+            BoundedCache.expiring(64 << 10, (document, parsed) -> document.length());
 
     public ConsulInstanceData {
         extraMeta = Objects.requireNonNullElse(extraMeta, Map.of()); // null if absent in the stored JSON
@@ -109,6 +116,10 @@ public record ConsulInstanceData(
             return new Node(name, other, meta, guest, external, id, taggedAddresses, synced);
         }
 
+        public Node withId(String other) {
+            return new Node(name, address, meta, guest, external, other, taggedAddresses, synced);
+        }
+
         public Node withMeta(Map<String, String> other) {
             return new Node(name, address, other, guest, external, id, taggedAddresses, synced);
         }
@@ -154,15 +165,17 @@ public record ConsulInstanceData(
             Map<String, HostPort> taggedAddresses,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<NamedPort> ports,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) String region,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) String zone) {
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String zone,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String socketPath) {
 
         public Service {
             ports = Objects.requireNonNullElse(ports, List.of()); // null if absent in the stored JSON
             region = Objects.requireNonNullElse(region, "");
             zone = Objects.requireNonNullElse(zone, "");
+            socketPath = Objects.requireNonNullElse(socketPath, "");
         }
 
-        /** Creates a service without named ports or a locality. */
+        /** Creates a service without named ports, a locality or a socket. */
         public Service(
                 String id,
                 String address,
@@ -172,7 +185,7 @@ public record ConsulInstanceData(
                 int warning,
                 boolean tagOverride,
                 Map<String, HostPort> taggedAddresses) {
-            this(id, address, port, tags, passing, warning, tagOverride, taggedAddresses, List.of(), "", "");
+            this(id, address, port, tags, passing, warning, tagOverride, taggedAddresses, List.of(), "", "", "");
         }
 
         Service withWeightsOf(Service other) {
@@ -187,13 +200,12 @@ public record ConsulInstanceData(
                     taggedAddresses,
                     ports,
                     region,
-                    zone);
+                    zone,
+                    socketPath);
         }
 
         String host(Node node) {
-            return address.isEmpty()
-                    ? node.address()
-                    : ConsulServiceAddress.of(address).host();
+            return ConsulMapping.host(address, node.address());
         }
     }
 
@@ -206,7 +218,7 @@ public record ConsulInstanceData(
      * @param type {@code ttl}, {@code http}, {@code tcp} or {@code grpc}; empty for a check that only records a status
      * @param added true if the check was registered separately from its service
      * @param ttlMillis the TTL if the check is expired by {@code TtlCheckTimers} and not by the instance's lease; otherwise 0
-     * @param beats the number of heartbeats of a check that has such a timer
+     * @param beats identifies the last start of such a timer, or is 0 if it started with the lease; see {@link ConsulInstance#timerStart}
      * @param definition the {@code Definition} that {@code catalog/register} gave, as JSON, or empty
      */
     public record CheckLabel(
@@ -237,9 +249,9 @@ public record ConsulInstanceData(
             return new CheckLabel(id, name, notes, type, added, otherTtlMillis, otherBeats, definition);
         }
 
-        /** Returns the name of this check in the registry, whose check names allow fewer characters than Consul's check ids. */
+        /** Returns the name of this check in the registry. */
         String key(int position) {
-            return (type.isEmpty() ? "check" : type) + (position == 0 ? "" : "-" + (position + 1));
+            return ConsulMapping.checkName(type, position);
         }
     }
 
@@ -252,17 +264,21 @@ public record ConsulInstanceData(
         }
     }
 
+    private static ConsulInstanceData parse(InstanceSpec spec) {
+        try {
+            return JSON.readValue(spec.origin().document(), ConsulInstanceData.class);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("invalid Consul origin document of " + spec.key(), e);
+        }
+    }
+
     /**
      * Returns the Consul fields of an instance. For an instance registered through another protocol, derives them from its first endpoint,
      * whose host becomes the Consul node.
      */
     public static ConsulInstanceData of(InstanceSpec spec) {
         if (spec.origin().protocol().equals(PROTOCOL)) {
-            try {
-                return JSON.readValue(spec.origin().document(), ConsulInstanceData.class);
-            } catch (JsonProcessingException e) {
-                throw new IllegalStateException("invalid Consul origin document of " + spec.key(), e);
-            }
+            return RECENT.get(spec.origin().document(), any -> true, () -> parse(spec));
         }
         Optional<ParsedEndpoint> first =
                 spec.endpoints().stream().findFirst().map(each -> ParsedEndpoint.of(each.uri()));
@@ -311,15 +327,19 @@ public record ConsulInstanceData(
     }
 
     public ProtocolSpecificData toOrigin() {
-        return new ProtocolSpecificData(PROTOCOL, JSON.valueToTree(this).toString());
+        try {
+            return new ProtocolSpecificData(PROTOCOL, JSON.writeValueAsString(this));
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
-    /** Returns a copy with the heartbeat count of the given TTL check incremented. */
-    ConsulInstanceData withHeartbeat(CheckLabel label) {
-        List<CheckLabel> counted = checks.stream()
-                .map(each -> each.equals(label) ? label.withTimer(label.ttlMillis(), label.beats() + 1) : each)
+    /** Returns a copy in which the timer of the given TTL check has another start. */
+    ConsulInstanceData withTimerStart(CheckLabel label, long start) {
+        List<CheckLabel> restarted = checks.stream()
+                .map(each -> each.equals(label) ? label.withTimer(label.ttlMillis(), start) : each)
                 .toList();
-        return new ConsulInstanceData(node, service, counted, maintenance, copied, extraMeta);
+        return new ConsulInstanceData(node, service, restarted, maintenance, copied, extraMeta);
     }
 
     public ConsulInstanceData with(Maintenance other) {

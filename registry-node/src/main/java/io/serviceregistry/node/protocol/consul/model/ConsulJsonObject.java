@@ -37,6 +37,13 @@ public final class ConsulJsonObject implements ConsulObject {
                 .forEach(field -> fields.put(normalize(field.getKey()), field));
     }
 
+    /** Returns true if an object at any depth of a value has a field. */
+    public static boolean hasAnywhere(JsonNode json, String name) {
+        return json.properties().stream()
+                        .anyMatch(field -> normalize(field.getKey()).equals(normalize(name)))
+                || json.valueStream().anyMatch(value -> hasAnywhere(value, name));
+    }
+
     @Override
     public String text(String name) {
         return text(name, value(name));
@@ -106,6 +113,26 @@ public final class ConsulJsonObject implements ConsulObject {
         return map(name, (field, value) -> reader.apply(new ConsulJsonObject(field, value)));
     }
 
+    @Override
+    public SortedMap<String, List<String>> textLists(String name) {
+        return map(name, (field, values) -> list(field, values, ConsulJsonObject::text));
+    }
+
+    @Override
+    public boolean isInFile() {
+        return false;
+    }
+
+    @Override
+    public ConsulApiException error(String message) {
+        return ConsulApiException.invalid(message);
+    }
+
+    @Override
+    public ConsulApiException invalid(String field, String value, String expected) {
+        return ConsulApiException.invalid(field, value, expected);
+    }
+
     /** Returns an object field as a map whose keys are kept exactly as the client wrote them. */
     public <T> SortedMap<String, T> map(String name, BiFunction<String, JsonNode, T> reader) {
         SortedMap<String, T> map = new TreeMap<>();
@@ -132,17 +159,31 @@ public final class ConsulJsonObject implements ConsulObject {
     /** Throws if a non-empty field was neither read nor listed as an argument, because the client would assume that it takes effect. */
     public void requireAllRead(String... ignored) {
         Stream.of(ignored).map(ConsulObject::normalize).forEach(read::add);
-        // Clients written for Consul Enterprise send "default" as the namespace and the partition.
-        Stream.of("namespace", "partition")
-                .filter(name -> fields.containsKey(name)
-                        && fields.get(name).getValue().asText().equals("default"))
-                .forEach(read::add);
+        requireLocalScope();
         fields.forEach((name, field) -> {
             if (!read.contains(name) && isNonEmpty(field.getValue())) {
-                throw ConsulApiException.invalid("The field " + MessageEscaper.quote(field.getKey())
-                        + " is not supported by this registry: remove it, or check its spelling");
+                throw unsupported(field.getKey());
             }
         });
+    }
+
+    /**
+     * Throws if the object belongs to a peer, or to a partition other than {@code default}, which clients of Consul Enterprise send. Its
+     * namespace has already selected the handler.
+     */
+    public void requireLocalScope() {
+        read.add("namespace");
+        for (String field : List.of("Partition", "PeerName")) {
+            if (has(field)
+                    && (field.equals("PeerName") || !value(field).asText().equals("default"))) {
+                throw unsupported(field);
+            }
+        }
+    }
+
+    private static ConsulApiException unsupported(String field) {
+        return ConsulApiException.invalid("The field " + MessageEscaper.quote(field)
+                + " is not supported by this registry: remove it, or check its spelling");
     }
 
     public static String text(String name, JsonNode value) {

@@ -1,11 +1,10 @@
 package io.serviceregistry.node.protocol.consul.model;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.serviceregistry.internal.ProbeSyntax;
+import io.serviceregistry.internal.InstanceSanitizer;
+import io.serviceregistry.internal.consul.ConsulMapping;
+import io.serviceregistry.internal.consul.ConsulServiceAddress;
 import io.serviceregistry.internal.consul.ConsulServiceDefinition;
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.api.validation.InstanceSanitizer;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.MessageEscaper;
@@ -14,7 +13,6 @@ import io.serviceregistry.node.core.catalog.EndpointAddresses;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
-import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -42,19 +40,13 @@ public record ConsulRegistration(
     /** Maximum number of metadata entries that Consul accepts. */
     public static final int MAX_META = 64;
 
-    private static final Pattern ANY_ADDRESS = Pattern.compile("0\\.0\\.0\\.0|[0:]+");
-    private static final Pattern HOST = Pattern.compile("[\\w.~:-]*");
-    private static final Pattern WITH_PORT = Pattern.compile("[^:]*:[^:]*");
-    private static final Pattern UNSAFE_IN_ID = Pattern.compile("[^!-~]+|%");
-
     /** Parses the body of {@code agent/service/register}. */
     public static ConsulRegistration ofAgent(ConsulInstanceData.Node node, ConsulJsonObject body) {
         if (body.text("Name").isEmpty() && (body.has("Service") || body.has("Services"))) {
             throw ConsulApiException.invalid(
                     "Missing service name: send the service itself, not the wrapper of an agent config file");
         }
-        ConsulRegistration withoutChecks = read(node, body.text("Name"), body);
-        requirePathSafe("ID", withoutChecks.service.id());
+        ConsulRegistration withoutChecks = of(node, ConsulServiceDefinition.readForAgent(body));
         List<ConsulCheckDefinition> checks = new ArrayList<>();
         for (var check :
                 ConsulServiceDefinition.checks(withoutChecks.service.id(), withoutChecks.name, checksOf(body))) {
@@ -64,33 +56,28 @@ public record ConsulRegistration(
         return withoutChecks.with(checks);
     }
 
-    /** Parses a Consul service definition without its checks. */
-    public static ConsulRegistration read(ConsulInstanceData.Node node, String name, ConsulJsonObject body) {
-        requireName("Name", name);
-        var given = ConsulServiceDefinition.read(
-                body,
-                name,
-                field -> ConsulApiException.invalid("Connect is not supported by this registry: remove " + field),
-                ConsulApiException::invalid);
+    /** Returns the registration of a service without checks. */
+    public static ConsulRegistration of(ConsulInstanceData.Node node, ConsulServiceDefinition given) {
         SortedMap<String, HostPort> tagged = new TreeMap<>();
         given.taggedAddresses().forEach((key, at) -> tagged.put(key, new HostPort(at.address(), at.port())));
-        ConsulJsonObject weights = body.object("Weights");
+
         ConsulInstanceData.Service service = new ConsulInstanceData.Service(
                 given.id(),
-                serviceAddress(given.address()),
+                given.address(),
                 given.port(),
                 given.tags(),
-                Math.max(1, weights.number("Passing", 1)),
-                weights.isEmpty() ? 1 : weights.number("Warning", 0),
+                given.passingWeight(),
+                given.warningWeight(),
                 given.enableTagOverride(),
                 tagged,
                 given.ports().stream()
                         .map(each -> new ConsulInstanceData.NamedPort(each.name(), each.port(), each.isDefault()))
                         .toList(),
                 given.locality().region(),
-                given.locality().zone());
+                given.locality().zone(),
+                given.socketPath());
         return new ConsulRegistration(
-                node, name, service, given.meta(), List.of(), ConsulInstanceData.Maintenance.NONE);
+                node, given.name(), service, given.meta(), List.of(), ConsulInstanceData.Maintenance.NONE);
     }
 
     /** Returns the current registration of an instance, so that it can be registered again with other checks or node data. */
@@ -109,29 +96,6 @@ public record ConsulRegistration(
                 listing.maintenance());
     }
 
-    /** Returns the service name in a field of a request, or throws if it is empty or could never be addressed in a URL path. */
-    public static String requireName(String field, String name) {
-        if (name.isEmpty()) {
-            throw ConsulApiException.invalid("Missing service name: set " + field);
-        }
-        requirePathSafe(field, name);
-        return name;
-    }
-
-    /**
-     * Rejects a name or id that could never be addressed in a URL path. Paths lose a trailing slash and surrounding whitespace, and cannot
-     * contain control characters.
-     */
-    static void requirePathSafe(String field, String id) {
-        if (id.endsWith("/")
-                || !id.equals(id.strip())
-                || id.chars().anyMatch(Character::isISOControl)
-                || !UTF_8.newEncoder().canEncode(id)) {
-            throw ConsulApiException.invalid("Invalid " + field + ": " + MessageEscaper.quote(id)
-                    + " (expected: no trailing slash, surrounding whitespace or control characters)");
-        }
-    }
-
     public static List<ConsulJsonObject> checksOf(ConsulJsonObject body) {
         return Stream.concat(
                         Stream.of(body.object("Check")).filter(check -> !check.isEmpty()),
@@ -139,26 +103,11 @@ public record ConsulRegistration(
                 .toList();
     }
 
-    /**
-     * Validates a service's {@code Address} and returns the value to store. Consul clients get a port, scheme or path in it back unchanged;
-     * other protocols get the parsed endpoint.
-     */
-    private static String serviceAddress(String given) {
-        String address = given.strip();
-        String host = host("service", ConsulServiceAddress.of(address).host());
-        return address.equals('[' + host + ']') ? host : address;
-    }
-
     /** Validates a host and returns it without IPv6 brackets. {@code of} is {@code service} or {@code node}, for the error message. */
     public static String host(String of, String address) {
-        String host = address.strip().replaceFirst("^\\[(.*)]$", "$1");
-        if (ANY_ADDRESS.matcher(host).matches()
-                || !HOST.matcher(host).matches()
-                || WITH_PORT.matcher(host).matches()) {
-            throw ConsulApiException.invalid("Invalid " + of + " address: " + MessageEscaper.quote(address)
-                    + " (expected: the name or IP address of one host)");
-        }
-        return host;
+        return ConsulServiceAddress.findHost(address)
+                .orElseThrow(
+                        () -> ConsulApiException.invalid(of + " address", address, ConsulServiceAddress.EXPECTED_HOST));
     }
 
     public ConsulRegistration with(List<ConsulCheckDefinition> others) {
@@ -172,7 +121,7 @@ public record ConsulRegistration(
     public ConsulRegistration ignoringEchoedWeights(ConsulInstance old, ConsulWeights shown) {
         ConsulInstanceData.Service stored = old.document().service();
         if (!shown.equals(new ConsulWeights(service.passing(), service.warning()))
-                || old.view().instance().declaredSpec().weight() != ConsulWeights.toRegistry(stored.passing())) {
+                || old.view().instance().declaredSpec().weight() != ConsulMapping.weight(stored.passing())) {
             return this;
         }
         return new ConsulRegistration(node, name, service.withWeightsOf(stored), meta, checks, maintenance);
@@ -215,7 +164,7 @@ public record ConsulRegistration(
         return InstanceKey.of(
                 namespace,
                 ConsulServiceNames.toRegistry(name),
-                percentEncode(node.name()).replace("/", "%2F") + '/' + percentEncode(service.id()));
+                ConsulMapping.idPart(node.name()).replace("/", "%2F") + '/' + ConsulMapping.idPart(service.id()));
     }
 
     /**
@@ -250,7 +199,12 @@ public record ConsulRegistration(
                 < checks.size()) {
             throw ConsulApiException.invalid("Invalid check: two checks have the same CheckID: make each one unique");
         }
-        String primary = primaryUri(document.host());
+        String primary = ConsulMapping.endpoint(
+                service.address(),
+                service.port(),
+                meta,
+                node.address(),
+                checks.stream().map(ConsulCheckDefinition::target));
         List<Endpoint> endpoints = new ArrayList<>(List.of(new Endpoint("", primary)));
         List<HealthCheck> named = new ArrayList<>();
         for (ConsulCheckDefinition check : checks) {
@@ -263,14 +217,13 @@ public record ConsulRegistration(
             }
             named.add(check.toCheck(key, endpoint));
         }
-        String zone = meta.getOrDefault(
-                "zone", service.zone().isEmpty() ? node.meta().getOrDefault("zone", "") : service.zone());
+        String zone = ConsulMapping.zone(meta, service.zone(), node.meta());
         InstanceSpec.Builder spec = InstanceSpec.builder(key(namespace))
                 .endpoints(endpoints)
                 .metadata(metadata)
                 .tags(InstanceSanitizer.tags(service.tags().stream()))
                 .zone(InstanceSanitizer.zone(zone))
-                .weight(ConsulWeights.toRegistry(service.passing()))
+                .weight(ConsulMapping.weight(service.passing()))
                 .status(NodeHealthCheck.status(document, named, maintenance.status()))
                 .checks(NodeHealthCheck.addTo(named, document))
                 .origin(document.toOrigin());
@@ -296,26 +249,8 @@ public record ConsulRegistration(
         return extra;
     }
 
-    /**
-     * Returns the URI of the primary endpoint, inferring the scheme, for which Consul has no field. A service without a port gets the
-     * scheme's default port, so that other protocols still see its host.
-     */
-    private String primaryUri(String host) {
-        ConsulServiceAddress given = ConsulServiceAddress.of(service.address());
-        String defaultScheme = Boolean.parseBoolean(meta.get("secure")) ? "https" : "http";
-        String scheme = given.scheme().isEmpty() ? defaultScheme : given.scheme();
-        int defaultPort = scheme.equals("https") ? 443 : 80;
-        int port = given.port() == 0 ? service.port() : given.port();
-        String at = "://" + new HostPort(host, port == 0 ? defaultPort : port);
-        return checks.stream()
-                .map(check -> ProbeSyntax.withoutServerName(check.target()))
-                .filter(target -> target.startsWith("grpc") && target.endsWith(at))
-                .findFirst()
-                .orElse(scheme + at);
-    }
-
     /** Returns the check that becomes the instance's lease: the first TTL check whose TTL is in the range of lease TTLs. */
-    private Optional<ConsulCheckDefinition> findLeaseCheck() {
+    Optional<ConsulCheckDefinition> findLeaseCheck() {
         return checks.stream()
                 .filter(check -> check.ttlMillis() >= InstanceValidator.MIN_TTL_MILLIS
                         && check.ttlMillis() <= InstanceValidator.MAX_TTL_MILLIS)
@@ -326,17 +261,10 @@ public record ConsulRegistration(
     private List<ConsulInstanceData.CheckLabel> labels() {
         Optional<ConsulCheckDefinition> lease = findLeaseCheck();
         return checks.stream()
-                .map(check -> check.label().withTimer(lease.equals(Optional.of(check)) ? 0 : check.ttlMillis(), 0))
+                .map(check -> check.ttlMillis() == 0 || lease.equals(Optional.of(check))
+                        ? check.label().withTimer(0, 0)
+                        : check.label()
+                                .withTimer(check.ttlMillis(), check.label().beats()))
                 .toList();
-    }
-
-    private static String percentEncode(String text) {
-        return percentEncode(UNSAFE_IN_ID, text);
-    }
-
-    /** Percent-encodes the matches of a pattern. */
-    static String percentEncode(Pattern unsafe, String text) {
-        return unsafe.matcher(text)
-                .replaceAll(found -> URLEncoder.encode(found.group(), UTF_8).replace("+", "%20"));
     }
 }

@@ -6,6 +6,8 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.QueryParams;
 import com.linecorp.armeria.common.util.TimeoutMode;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import io.serviceregistry.internal.consul.ConsulFilterParser;
+import io.serviceregistry.internal.consul.ConsulHeaders;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.protocol.http.MemoryLimitedRequests;
 import io.serviceregistry.node.protocol.http.RequestMetricsDecorator;
@@ -15,6 +17,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * A request to the Consul API.
@@ -55,6 +58,11 @@ public record ConsulRequest(
         return new ConsulRequest(context, request, others, caller, node, route, name, budget);
     }
 
+    /** Returns true if one of the registry's agents has sent or forwarded the request. */
+    public boolean isFromAgent() {
+        return request.headers().getAll("via").stream().anyMatch(via -> via.contains(ConsulHeaders.AGENT_VIA));
+    }
+
     public boolean has(String parameter) {
         return query.contains(parameter);
     }
@@ -65,10 +73,10 @@ public record ConsulRequest(
     }
 
     public List<String> parameters(String parameter) {
-        return query.getAll(parameter).stream()
-                .filter(value -> !value.isEmpty())
-                .distinct()
-                .toList();
+        List<String> values = query.getAll(parameter);
+        return values.isEmpty()
+                ? values
+                : values.stream().filter(value -> !value.isEmpty()).distinct().toList();
     }
 
     /** Returns the value of a boolean query parameter. A parameter that is present without a value is true. */
@@ -80,6 +88,15 @@ public record ConsulRequest(
             default ->
                 throw ConsulApiException.invalid("Invalid value for ?" + parameter + " (expected: true or false)");
         };
+    }
+
+    /** Parses the {@code filter} parameters, which may use the given selectors of the {@link ConsulFilterParser}. */
+    public Predicate<JsonNode> filter(String selectors) {
+        return ConsulFilterParser.parse(
+                parameters("filter"),
+                selectors,
+                budget,
+                bytes -> MemoryLimitedRequests.retain(context, request, bytes));
     }
 
     /** Parses the request body as a JSON object, regardless of its content type. */
@@ -99,6 +116,7 @@ public record ConsulRequest(
     public CompletableFuture<Void> awaitWithTimeout(long millis, CompletableFuture<Void> wait) {
         var unused = context.log().whenComplete().thenRun(() -> wait.complete(null));
         caller.reconnect().completeWhenRaised(wait);
+        extendTimeout(millis);
         return completeAfter(millis, wait);
     }
 
@@ -107,18 +125,22 @@ public record ConsulRequest(
      * request, so it can be called repeatedly.
      */
     public CompletableFuture<Void> pause(long millis) {
+        setTimeout(millis); // the client did not ask for this wait, so it counts as latency
         return completeAfter(millis, new CompletableFuture<>());
     }
 
     /** Extends the request timeout so that the request can wait this much longer for an external event. */
     public void extendTimeout(long millis) {
         RequestMetricsDecorator.markLongLived(context);
+        setTimeout(millis);
+    }
+
+    private void setTimeout(long millis) {
         context.setRequestTimeout(
                 TimeoutMode.SET_FROM_NOW, caller.timeout().multipliedBy(3).plusMillis(millis));
     }
 
     private CompletableFuture<Void> completeAfter(long millis, CompletableFuture<Void> wait) {
-        extendTimeout(millis);
         ScheduledExecutorService loop = context.eventLoop();
         var timer = loop.schedule(() -> wait.complete(null), millis, TimeUnit.MILLISECONDS);
         var unused = wait.whenComplete((done, failure) -> timer.cancel(false));

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.protocol.consul.model;
 
-import io.serviceregistry.node.protocol.common.EscapedServiceNames;
+import io.serviceregistry.internal.EscapedServiceNames;
 
 /** Maps between Consul's service names and the registry's, which are {@linkplain EscapedServiceNames escaped}. Both are case-sensitive. */
 public final class ConsulServiceNames {

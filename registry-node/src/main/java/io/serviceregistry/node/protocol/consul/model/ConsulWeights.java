@@ -1,6 +1,6 @@
 package io.serviceregistry.node.protocol.consul.model;
 
-import io.serviceregistry.node.api.validation.InstanceSanitizer;
+import io.serviceregistry.internal.consul.ConsulMapping;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.protocol.common.WeightUnit;
 
@@ -13,15 +13,11 @@ public record ConsulWeights(int passing, int warning) {
     private static final int UNIT = InstanceSpec.DEFAULT_WEIGHT;
     private static final int MAX_CONSUL_WEIGHT = 65_535;
 
-    static int toRegistry(long passing) {
-        return InstanceSanitizer.weight(passing * UNIT);
-    }
-
     /** Returns the Consul weights of an instance, given the {@link WeightUnit} of its service. */
     public static ConsulWeights of(ConsulInstance listing, int unit) {
         ConsulInstanceData.Service given = listing.document().service();
         int weight = listing.spec().weight();
-        if (unit == UNIT && weight == toRegistry(given.passing())) {
+        if (unit == UNIT && weight == ConsulMapping.weight(given.passing())) {
             return new ConsulWeights(given.passing(), given.warning());
         }
         int passing = Math.min(MAX_CONSUL_WEIGHT, WeightUnit.convert(weight, unit));

@@ -1,5 +1,7 @@
 package io.serviceregistry.node.protocol.consul.model;
 
+import io.serviceregistry.internal.consul.ConsulFilterContext;
+import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
@@ -13,10 +15,8 @@ import java.util.function.Supplier;
  * Limits the work of the filters of one request, whose cost the caller chooses. A filter starts on the thread that serves its kind of read,
  * where it may cost about as much as building the response. If it needs more, the read is repeated on a thread that runs only costly
  * filters, until it ends, exceeds {@link #TIME_LIMIT}, or loses its caller. Used by one thread at a time.
- *
- * <p>A step is the work of matching one character against one element of a regular expression, which takes at most about 10 ns.
  */
-public final class FilterBudget {
+public final class FilterBudget implements ConsulFilterContext {
     /** The time for which a costly filter may run. Equals the timeout of an operation. */
     public static final Duration TIME_LIMIT = Duration.ofSeconds(10);
 
@@ -58,6 +58,7 @@ public final class FilterBudget {
     }
 
     /** Adds the allowance of a row that is about to be tested. */
+    @Override
     public void addRow() {
         if (!costly) {
             remainingSteps += STEPS_PER_ROW;
@@ -65,6 +66,7 @@ public final class FilterBudget {
     }
 
     /** Counts work before it is done, and throws if the filter must not continue on this thread. */
+    @Override
     public void spend(long steps) {
         remainingSteps -= steps;
         if (remainingSteps >= 0) {
@@ -84,6 +86,12 @@ public final class FilterBudget {
                             + " s: simplify it, or apply it to less data");
         }
         remainingSteps = FREE_STEPS;
+    }
+
+    @Override
+    public ConsulApiException invalid(String field, String found, String expected) {
+        return ConsulApiException.invalid(
+                "Invalid " + field + " at " + MessageEscaper.quote(found) + " (expected: " + expected + ')');
     }
 
     private <T> CompletableFuture<T> repeatIfInterrupted(

@@ -25,22 +25,25 @@ public final class RepeatedRegistration {
      * Returns true if storing a validated spec would only renew the lease of the instance. A registration also restarts the delay of
      * {@code DeregisterCriticalServiceAfter}, which needs a write: a restarted service would otherwise be removed before its first probe.
      */
-    public static boolean changesNothing(Instance stored, InstanceSpec requested, long registryMillis) {
-        InstanceSpec current = stored.declaredSpec();
+    public static boolean changesNothing(
+            Instance stored, InstanceSpec requested, CheckRestarts restarts, long registryMillis) {
+        InstanceSpec current = stored.declaredSpec().withDeclaredTags();
         return !stored.expired()
                 && current.origin().protocol().equals(ConsulInstanceData.PROTOCOL)
                 && current.checks().stream().noneMatch(HealthCheck::isPendingRemoval)
                 && commonFields(current).equals(commonFields(requested))
                 && consulFields(current).equals(consulFields(requested))
-                && !hasTimerToRestart(current, registryMillis + REGISTRY_TIME_LAG_MILLIS - stored.registeredAtMillis());
+                && !hasTimerToRestart(
+                        current, restarts, registryMillis + REGISTRY_TIME_LAG_MILLIS - stored.registeredAtMillis());
     }
 
     /** A TTL check that is not backed by the lease has a timer on every node, which only a write restarts. A critical check cannot expire, so it needs no restart. */
-    private static boolean hasTimerToRestart(InstanceSpec spec, long ageMillis) {
+    private static boolean hasTimerToRestart(InstanceSpec spec, CheckRestarts restarts, long ageMillis) {
         List<ConsulInstanceData.CheckLabel> labels = ConsulInstanceData.of(spec).checks();
         return IntStream.range(0, labels.size()).anyMatch(position -> {
             ConsulInstanceData.CheckLabel label = labels.get(position);
             return label.hasTimer()
+                    && restarts.ids().contains(label.id())
                     && ageMillis >= label.ttlMillis() / TIMER_DIVISOR
                     && !isCritical(spec, label.key(position));
         });
@@ -63,7 +66,7 @@ public final class RepeatedRegistration {
                 .build();
     }
 
-    /** Returns the Consul fields without the heartbeat counts. */
+    /** Returns the Consul fields without the starts of the timers. */
     private static ConsulInstanceData consulFields(InstanceSpec spec) {
         ConsulInstanceData data = ConsulInstanceData.of(spec);
         List<ConsulInstanceData.CheckLabel> labels = data.checks().stream()

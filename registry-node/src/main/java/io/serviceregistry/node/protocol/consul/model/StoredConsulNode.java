@@ -150,6 +150,15 @@ public record StoredConsulNode(
         return record.document().checks().stream().anyMatch(StoredConsulNode::isHeartbeat);
     }
 
+    /** Returns true if an agent with another node id holds a valid lease on this node. An empty id matches every agent. */
+    public boolean hasOtherAgentThan(String id) {
+        return hasAgent()
+                && !record.view().instance().expired()
+                && !id.isEmpty()
+                && !data().id().isEmpty()
+                && !id.equalsIgnoreCase(data().id());
+    }
+
     /** Returns true if renewing the lease is all that a heartbeat with these fields and this TTL has to do. */
     public boolean canRenew(ConsulInstanceData.Node fields, long ttlMillis) {
         return data().equals(fields)

@@ -1,27 +1,42 @@
 package io.serviceregistry.node.protocol.dns.wire;
 
+import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.protocol.dns.wire.ParsedDnsName.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** A domain that the DNS server is authoritative for, with the grammar of the names in it. */
 public final class DnsDomain {
     private static final String QUERY = "query";
     private static final String PEER = "peer";
+    private static final String NAMESPACE = "ns";
+    private static final String PARTITION = "ap";
+
+    /** The labels that follow a value, as in {@code shop.ns}. Such pairs may come in any order. */
+    private static final Set<String> QUALIFIERS = Set.of(NAMESPACE, PARTITION, "dc", PEER);
+
+    private static final Pattern NAMESPACE_NAME = Pattern.compile("[a-z0-9_-]+");
+
     private static final Map<String, Kind> KINDS_BY_LABEL = Map.of(
             "service", Kind.TAG_AND_SERVICE, QUERY, Kind.TAG_AND_SERVICE, "node", Kind.NODE, "addr", Kind.ADDRESS);
 
     private final DnsName apex;
     private final String datacenter;
     private final DnsName addresses;
+    private final ForeignNames foreignNames;
 
-    public DnsDomain(String apex, String datacenter) {
+    public DnsDomain(String apex, DnsConfig config) {
         this.apex = DnsName.of(apex);
-        this.datacenter = datacenter;
+        this.datacenter = config.datacenter();
         this.addresses = this.apex.child(datacenter).child("addr");
+        this.foreignNames =
+                new ForeignNames(config.domains().stream().map(DnsName::of).toList());
     }
 
     public DnsName apex() {
@@ -49,7 +64,7 @@ public final class DnsDomain {
         String last = host.isAddress() || end < 2 || !name.isWithin(apex)
                 ? ""
                 : name.labels().get(end - 1);
-        if (!last.equals("service") && !last.equals("node")) {
+        if (!last.equals("service") && !last.equals("node") && !last.equals(NAMESPACE)) {
             return host;
         }
         List<String> labels = new ArrayList<>(name.labels());
@@ -60,11 +75,52 @@ public final class DnsDomain {
     /**
      * Parses a name in this domain into the service, node or address that it refers to.
      *
-     * @param isCluster tests whether a label is the name of a remote cluster or the id of the local one
+     * @param isCluster tests, for the namespace of the name, whether a label is the name of a remote cluster or the id of the local one.
+     *     The namespace is empty if the name selects none
      */
-    public ParsedDnsName parse(DnsName name, Predicate<String> isCluster) {
+    public ParsedDnsName parse(DnsName name, BiPredicate<String, String> isCluster) {
         List<String> labels = name.labels();
         int end = labels.size() - apex.labels().size();
+        // The pairs may be followed by a datacenter without its label "dc".
+        int pairsEnd = end > 0 && labels.get(end - 1).equals(datacenter) ? end - 1 : end;
+        if (pairsEnd == 0
+                || !QUALIFIERS.contains(labels.get(pairsEnd - 1))
+                || (pairsEnd == end && isCluster.test("", labels.get(end - 1)))) {
+            return parse(labels, end, label -> isCluster.test("", label));
+        }
+        return parseQualified(new ArrayList<>(labels.subList(0, end)), pairsEnd, isCluster);
+    }
+
+    /** Removes the namespace and the partition from the labels before the domain, and parses the others. */
+    private ParsedDnsName parseQualified(List<String> labels, int pairsEnd, BiPredicate<String, String> isCluster) {
+        String namespace = "";
+        for (int i = pairsEnd - 1; i >= 0 && QUALIFIERS.contains(labels.get(i)); i -= 2) {
+            boolean isNamespace = labels.get(i).equals(NAMESPACE);
+            if (!isNamespace && !labels.get(i).equals(PARTITION)) {
+                continue;
+            }
+            if (i == 0) {
+                return new ParsedDnsName(Kind.BRANCH, "");
+            }
+            String value = labels.get(i - 1);
+            if (isNamespace
+                    ? !namespace.isEmpty() || !NAMESPACE_NAME.matcher(value).matches()
+                    : !value.equals("default")) {
+                return new ParsedDnsName(Kind.NOTHING, "");
+            }
+            namespace = isNamespace ? value : namespace;
+            labels.subList(i - 1, i + 1).clear();
+        }
+        if (labels.isEmpty()) {
+            return new ParsedDnsName(Kind.BRANCH, "");
+        }
+        String selected = namespace;
+        ParsedDnsName parsed = parse(labels, labels.size(), label -> isCluster.test(selected, label));
+        return selected.isEmpty() ? parsed : parsed.inNamespace(selected);
+    }
+
+    /** Parses the labels before {@code end}, which excludes the domain. */
+    private ParsedDnsName parse(List<String> labels, int end, Predicate<String> isCluster) {
         if (end == 0) {
             return new ParsedDnsName(Kind.APEX, "");
         }
@@ -96,18 +152,22 @@ public final class DnsDomain {
         if (remote.kind() == Kind.ADDRESS) {
             return remote;
         }
-        return remote.dependsOnCatalog() ? local.in(ParsedDnsName.Scope.LOCAL_OR_UNKNOWN) : local;
+        return remote.dependsOnCatalog() && !foreignNames.hasUnambiguousEnding(labels.subList(0, end))
+                ? local.in(ParsedDnsName.Scope.LOCAL_OR_UNKNOWN)
+                : local;
     }
 
     /** Parses the labels before {@code end}, which excludes the domain and the datacenter. */
-    private static ParsedDnsName parse(List<String> labels, int end) {
+    private ParsedDnsName parse(List<String> labels, int end) {
         Kind kind = end == 0 ? Kind.NOTHING : KINDS_BY_LABEL.getOrDefault(labels.get(end - 1), Kind.NOTHING);
-        String rest = String.join(".", labels.subList(0, kind == Kind.NOTHING ? end : end - 1));
+        List<String> restLabels = labels.subList(0, kind == Kind.NOTHING ? end : end - 1);
+        String rest = String.join(".", restLabels);
         if (rest.isEmpty()) {
             return new ParsedDnsName(Kind.BRANCH, "");
         }
         boolean underscored = rest.startsWith("_") && (kind == Kind.TAG_AND_SERVICE || kind == Kind.NOTHING);
-        ParsedDnsName parsed = underscored ? underscored(rest) : new ParsedDnsName(kind, rest);
+        ParsedDnsName parsed = (underscored ? underscored(rest) : new ParsedDnsName(kind, rest))
+                .withForeign(foreignNames.contains(restLabels));
         return parsed.isService() && labels.get(end - 1).equals(QUERY)
                 ? parsed.in(ParsedDnsName.Scope.FAILOVER)
                 : parsed;

@@ -8,9 +8,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Encodes a DNS response (RFC 1035, 4.1). A record that does not fit is omitted together with its additional record. Over UDP the response
- * then has the TC flag. Over TCP it is a subset without that flag, which resolvers would treat as a failure. Records must be added in the
- * order of their sections.
+ * Encodes a DNS response (RFC 1035, 4.1). A record that does not fit is omitted together with its additional record. Records must be added
+ * in the order of their sections.
+ *
+ * <p>The TC flag makes a resolver discard the response and repeat the query over TCP, which fails where only UDP passes. Any instance of a
+ * service is a usable result, so a datagram that has one gets the flag only with {@code dns.enable-truncate}. A TCP response never has it.
+ *
+ * <p>The library dnsjava is not used, because version 3.7 took two to three times the CPU time to parse a query and write a response of 3
+ * or 40 records.
  */
 public final class DnsResponseWriter {
     /** Maximum size of a DNS message in bytes, limited by the 16-bit length prefix over TCP. */
@@ -59,6 +64,7 @@ public final class DnsResponseWriter {
     private int authorities;
     private int additionals;
     private boolean truncated;
+    private boolean hasInstance;
 
     /** Offset of the owner name of the next host record: the queried name, or the target of the last CNAME. */
     private int owner = DnsQuery.HEADER_BYTES;
@@ -182,7 +188,7 @@ public final class DnsResponseWriter {
         int flags = DnsQuery.RESPONSE
                 | (query.flags() & ECHOED_FLAGS)
                 | (code.isAuthoritative() ? AUTHORITATIVE : 0)
-                | (truncated && datagram ? TRUNCATED : 0)
+                | (truncated && datagram && (config.enableTruncate() || !hasInstance) ? TRUNCATED : 0)
                 | (recursionAvailable ? RECURSION_AVAILABLE : 0)
                 | (code.number() & 0xF);
         out.flip().putShort(query.id()).putShort((short) flags);
@@ -222,6 +228,7 @@ public final class DnsResponseWriter {
             return 0;
         }
         additionals += additional.position() > additionalBefore ? 1 : 0;
+        hasInstance |= type == DnsRecordType.A || type == DnsRecordType.AAAA || type == DnsRecordType.SRV;
         return 1;
     }
 

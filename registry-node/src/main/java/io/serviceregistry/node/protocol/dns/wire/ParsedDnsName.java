@@ -11,8 +11,11 @@ import java.util.Optional;
  * @param name the dotted labels before the {@code service}, {@code node} or {@code addr} label
  * @param tag the tag for {@link Kind#SERVICE}; empty for all instances
  * @param cluster the remote cluster that the name selects, or empty if it selects none
+ * @param namespace the namespace that the name selects, or empty if it selects none
+ * @param foreign true if the name seems to be {@linkplain ForeignNames a full host name with an entry of a search list}
  */
-public record ParsedDnsName(Kind kind, String name, String tag, Scope scope, String cluster) {
+public record ParsedDnsName(
+        Kind kind, String name, String tag, Scope scope, String cluster, String namespace, boolean foreign) {
     private static final DnsName IPV4_DOMAIN = DnsName.of("in-addr.arpa");
     private static final DnsName IPV6_DOMAIN = DnsName.of("ip6.arpa");
 
@@ -46,16 +49,35 @@ public record ParsedDnsName(Kind kind, String name, String tag, Scope scope, Str
     }
 
     public ParsedDnsName(Kind kind, String name, String tag) {
-        this(kind, name, tag, Scope.ONE_CLUSTER, "");
+        this(kind, name, tag, Scope.ONE_CLUSTER, "", "", false);
     }
 
     ParsedDnsName in(Scope other) {
-        return new ParsedDnsName(kind, name, tag, other, "");
+        return new ParsedDnsName(kind, name, tag, other, "", namespace, foreign);
+    }
+
+    /** Returns this name in a namespace. As in Consul, only the names of services have one. */
+    ParsedDnsName inNamespace(String selected) {
+        if (isService()) {
+            return new ParsedDnsName(kind, name, tag, scope, cluster, selected, foreign);
+        }
+        return new ParsedDnsName(kind == Kind.BRANCH ? Kind.BRANCH : Kind.NOTHING, "").in(scope);
+    }
+
+    /** Returns the namespace that this name selects, or else the configured one. */
+    public String namespaceOr(String configured) {
+        return namespace.isEmpty() ? configured : namespace;
+    }
+
+    ParsedDnsName withForeign(boolean isForeign) {
+        return new ParsedDnsName(kind, name, tag, scope, cluster, namespace, isForeign);
     }
 
     /** Returns this name in a remote cluster. A name whose records do not depend on the catalog is returned unchanged. */
     ParsedDnsName inCluster(String remote) {
-        return dependsOnCatalog() ? new ParsedDnsName(kind, name, tag, Scope.ONE_CLUSTER, remote) : this;
+        return dependsOnCatalog()
+                ? new ParsedDnsName(kind, name, tag, Scope.ONE_CLUSTER, remote, namespace, foreign)
+                : this;
     }
 
     /** Parses the reverse name of a whole IP address (RFC 1035, 3.5; RFC 3596, 2.5). Returns empty for any other name. */

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.protocol.eureka.model;
 
-import io.serviceregistry.node.protocol.common.EscapedServiceNames;
+import io.serviceregistry.internal.EscapedServiceNames;
 import java.util.Locale;
 import java.util.regex.Pattern;
 

@@ -116,15 +116,17 @@ public record EurekaInstance(ObjectNode json, boolean copy) {
 
     /** Returns a copy with the server-assigned timestamps set. Renewals do not update them, so that responses remain cacheable. */
     public EurekaInstance registeredAt(long millis) {
-        return with(next -> next.put("lastUpdatedTimestamp", Long.toString(millis))
-                .withObjectProperty("leaseInfo")
-                .put("registrationTimestamp", millis)
+        ObjectNode lease = json.get("leaseInfo") instanceof ObjectNode given ? given.deepCopy() : json.objectNode();
+        lease.put("registrationTimestamp", millis)
                 .put("lastRenewalTimestamp", millis)
-                .put("serviceUpTimestamp", millis));
+                .put("serviceUpTimestamp", millis);
+        return with(
+                next -> next.put("lastUpdatedTimestamp", Long.toString(millis)).set("leaseInfo", lease));
     }
 
+    /** The copy shares its nested objects with this instance, so a change must replace one instead of modifying it. */
     private EurekaInstance with(Consumer<ObjectNode> change) {
-        ObjectNode next = json.deepCopy();
+        ObjectNode next = json.objectNode().setAll(json);
         change.accept(next);
         return new EurekaInstance(next, copy);
     }

@@ -166,6 +166,10 @@ public record EurekaListEntry(Name name, InstanceView view, int weightUnit, bool
                 ? own.override()
                 : EurekaStatus.of(override.status().effective());
         EurekaInstance listed = own.withStatus(status(), overridden);
+        if (!instance().spec().exclusive().withheld().isEmpty()) {
+            listed = listed.plusMetadata(
+                    Map.of("tags", String.join(",", instance().spec().tags())));
+        }
         int weight = instance().spec().weight();
         return weightUnit == InstanceSpec.DEFAULT_WEIGHT && weight == EurekaMapper.weight(own)
                 ? listed

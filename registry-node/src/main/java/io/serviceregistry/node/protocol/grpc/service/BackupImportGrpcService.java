@@ -1,6 +1,9 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.api.message.InstanceSpecProtoMapper;
+import io.serviceregistry.node.api.message.RequestFields;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
@@ -8,7 +11,6 @@ import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
-import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.common.ProtocolInstanceImporter;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.BackupImportServiceGrpc;
@@ -42,7 +44,7 @@ final class BackupImportGrpcService extends BackupImportServiceGrpc.BackupImport
                 observer,
                 caller -> importer.register(
                         caller,
-                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
+                        RequestFields.requestId(request.hasRequestId(), request.getRequestId()),
                         spec(request),
                         request.getIfLeaseId()),
                 registered -> ImportInstanceResponse.newBuilder()
@@ -72,7 +74,8 @@ final class BackupImportGrpcService extends BackupImportServiceGrpc.BackupImport
                 .map(InstanceView::instance)
                 .ifPresent(stored -> response.setLeaseId(stored.leaseId())
                         .setStored(ProtocolInstance.newBuilder()
-                                .setSpec(InstanceSpecProtoMapper.toSchema(stored.declaredSpec()))
+                                .setSpec(InstanceSpecProtoMapper.toSchema(
+                                        stored.declaredSpec().withDeclaredTags()))
                                 .setProtocol(stored.spec().origin().protocol())
                                 .setDocument(stored.spec().origin().document())));
         return response.build();

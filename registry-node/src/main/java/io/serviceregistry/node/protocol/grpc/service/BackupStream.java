@@ -2,11 +2,12 @@ package io.serviceregistry.node.protocol.grpc.service;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.serviceregistry.node.api.error.BackupRejectedException;
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.codec.file.BackupFile;
 import io.serviceregistry.node.codec.file.BackupMetadata;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.error.ApiException;
 import io.serviceregistry.node.net.listener.BlockingResponseStream;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
@@ -61,7 +62,8 @@ final class BackupStream {
             parts.flush();
             caller.onCompleted();
         } catch (BlockingResponseStream.NotReadingException e) {
-            fail(new BackupRejectedException(
+            fail(new ApiException(
+                    ErrorCode.OVERLOADED,
                     "the backup was cancelled: the client read nothing for " + readTimeout.toSeconds() + " s"));
         } catch (InterruptedIOException e) {
             fail(new NotServingException(NotServingException.Reason.STOPPING, "the node is stopping"));

@@ -5,16 +5,15 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.stub.StreamObserver;
 import io.netty.util.NetUtil;
 import io.serviceregistry.node.api.cluster.ClusterEvent;
-import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.api.operation.ConsumerLister;
 import io.serviceregistry.node.api.operation.DiagnosticOperations;
+import io.serviceregistry.node.api.operation.StatusOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.consumer.ConsumerTracker;
 import io.serviceregistry.node.consumer.ConsumerUsage;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.mapper.ConsumerProtoMapper;
-import io.serviceregistry.node.mapper.NodeStatusMapper;
-import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.common.ImplicitPresenceFields;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.DiagnosticsServiceGrpc;
@@ -22,6 +21,8 @@ import io.serviceregistry.proto.v1.GetDiagnosticsRequest;
 import io.serviceregistry.proto.v1.GetDiagnosticsResponse;
 import io.serviceregistry.proto.v1.ListConsumersRequest;
 import io.serviceregistry.proto.v1.ListConsumersResponse;
+import io.serviceregistry.proto.v1.ListTopCallersRequest;
+import io.serviceregistry.proto.v1.ListTopCallersResponse;
 import io.serviceregistry.proto.v1.ServiceConsumer;
 import io.serviceregistry.proto.v1.StatusResponse;
 import java.io.UncheckedIOException;
@@ -31,24 +32,24 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Serves the gRPC {@code DiagnosticsService}: a node's reports, status and events, and the consumers of a service. */
+/** Serves the gRPC {@code DiagnosticsService}: a node's reports, status and events, the consumers of a service, and the busiest callers. */
 final class DiagnosticsGrpcService extends DiagnosticsServiceGrpc.DiagnosticsServiceImplBase {
     /** Estimated response size for each consumer or node. */
     private static final long ROW_BYTES = 256;
 
     private final DiagnosticOperations diagnostics;
     private final ConsumerLister consumers;
-    private final AdminOperations administration;
+    private final StatusOperations statuses;
     private final ResponseHeaderMapper headers;
 
     DiagnosticsGrpcService(
             DiagnosticOperations diagnostics,
             ConsumerLister consumers,
-            AdminOperations administration,
+            StatusOperations statuses,
             ResponseHeaderMapper headers) {
         this.diagnostics = diagnostics;
         this.consumers = consumers;
-        this.administration = administration;
+        this.statuses = statuses;
         this.headers = headers;
     }
 
@@ -84,25 +85,47 @@ final class DiagnosticsGrpcService extends DiagnosticsServiceGrpc.DiagnosticsSer
                         .build());
     }
 
-    /** Converts a row. An IPv6 address gets the short form of RFC 5952, in which instances usually register it. */
+    @Override
+    public void listTopCallers(ListTopCallersRequest request, StreamObserver<ListTopCallersResponse> observer) {
+        UnaryResponder.readSized(
+                observer,
+                caller -> consumers.topCallers(caller, Integer.toUnsignedLong(request.getMaxCallers())),
+                top -> ROW_BYTES * (top.counts().rows().size() + top.nodes().size()),
+                top -> ListTopCallersResponse.newBuilder()
+                        .setHeader(headers.of(top.view()))
+                        .addAllCallers(top.counts().rows().stream()
+                                .map(ConsumerProtoMapper::caller)
+                                .map(row -> row.toBuilder()
+                                        .setAddress(shortForm(row.getAddress()))
+                                        .build())
+                                .toList())
+                        .addAllNodes(top.nodes().stream()
+                                .map(ConsumerProtoMapper::node)
+                                .toList())
+                        .setRequestsPerSecond(top.counts().totalPerSecond())
+                        .build());
+    }
+
     static ServiceConsumer consumer(ConsumerUsage row) {
-        ServiceConsumer consumer = ConsumerProtoMapper.consumer(row);
-        byte[] address = NetUtil.createByteArrayFromIpAddressString(row.address());
-        return address == null
-                ? consumer
-                : consumer.toBuilder()
-                        .setAddress(NetUtil.bytesToIpAddress(address))
-                        .build();
+        return ConsumerProtoMapper.consumer(row).toBuilder()
+                .setAddress(shortForm(row.address()))
+                .build();
+    }
+
+    /** Gives an IPv6 address the short form of RFC 5952, in which instances usually register it. */
+    private static String shortForm(String address) {
+        byte[] bytes = NetUtil.createByteArrayFromIpAddressString(address);
+        return bytes == null ? address : NetUtil.bytesToIpAddress(bytes);
     }
 
     private CompletableFuture<GetDiagnosticsResponse> collect(ApiCaller caller) {
         return diagnostics
                 .reports(caller)
-                .thenCompose(reports -> administration.events(caller).thenApply(events -> response(reports, events)));
+                .thenCompose(reports -> statuses.events(caller).thenApply(events -> response(reports, events)));
     }
 
     private GetDiagnosticsResponse response(Map<String, String> reports, List<ClusterEvent> events) {
-        StatusResponse status = NodeStatusMapper.toSchema(administration.self(), headers);
+        StatusResponse status = statuses.self();
         return GetDiagnosticsResponse.newBuilder()
                 .setHeader(status.getHeader())
                 .putAllReports(reports)

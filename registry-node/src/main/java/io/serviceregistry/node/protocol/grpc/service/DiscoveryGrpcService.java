@@ -7,12 +7,14 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.api.message.InstanceProtoMapper;
+import io.serviceregistry.node.api.message.RequestFields;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.operation.NamespaceLister;
 import io.serviceregistry.node.api.operation.RecentChangesReader;
 import io.serviceregistry.node.api.operation.WatchOperations;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
-import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.node.watch.BookmarkSharing;
 import io.serviceregistry.proto.door.v1.EncodedWatchResponse;
@@ -26,8 +28,8 @@ import io.serviceregistry.proto.v1.ListNamespacesRequest;
 import io.serviceregistry.proto.v1.ListNamespacesResponse;
 import io.serviceregistry.proto.v1.ListServicesRequest;
 import io.serviceregistry.proto.v1.ListServicesResponse;
-import io.serviceregistry.proto.v1.NamespaceSummary;
 import io.serviceregistry.proto.v1.WatchRequest;
+import java.util.function.Supplier;
 
 /**
  * Serves the gRPC {@code DiscoveryService} by calling {@link DiscoveryOperations} and {@link WatchOperations}.
@@ -105,8 +107,8 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
                 observer,
                 caller -> discovery.instance(
                         caller,
-                        GrpcRequestMapper.key("key", request.hasKey(), request.getKey()),
-                        GrpcRequestMapper.read(request.getRead())),
+                        RequestFields.key("key", request.hasKey(), request.getKey()),
+                        RequestFields.read(request.getRead())),
                 answer -> GetInstanceResponse.newBuilder()
                         .setHeader(headers.of(answer.from()))
                         .setInstance(InstanceProtoMapper.instance(answer.instance(), answer.from()))
@@ -127,50 +129,11 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
 
     @Override
     public void listNamespaces(ListNamespacesRequest request, StreamObserver<ListNamespacesResponse> observer) {
-        UnaryResponder.read(
-                observer,
-                caller -> namespaces.page(
-                        caller,
-                        Integer.toUnsignedLong(request.getPageSize()),
-                        request.getPageToken(),
-                        GrpcRequestMapper.read(request.getRead())),
-                page -> ListNamespacesResponse.newBuilder()
-                        .setHeader(headers.of(page.from()))
-                        .addAllNamespaces(page.namespaces().stream()
-                                .map(DiscoveryGrpcService::summary)
-                                .toList())
-                        .setNextPageToken(page.nextPageToken())
-                        .build());
+        UnaryResponder.read(observer, caller -> namespaces.listNamespaces(caller, request), Supplier::get);
     }
 
     @Override
     public void listChanges(ListChangesRequest request, StreamObserver<ListChangesResponse> observer) {
-        UnaryResponder.read(
-                observer,
-                caller -> pastChanges.page(
-                        caller,
-                        GrpcRequestMapper.changes(request),
-                        Integer.toUnsignedLong(request.getPageSize()),
-                        request.getPageToken()),
-                page -> ListChangesResponse.newBuilder()
-                        .setHeader(headers.of(page.from()))
-                        .addAllChanges(page.changes().stream()
-                                .map(InstanceProtoMapper::past)
-                                .toList())
-                        .setNextPageToken(page.nextPageToken())
-                        .setOldestRevision(page.oldestRevision())
-                        .setNewestRevision(page.newestRevision())
-                        .build());
-    }
-
-    private static NamespaceSummary summary(NamespaceLister.Summary namespace) {
-        return NamespaceSummary.newBuilder()
-                .setNamespace(namespace.namespace())
-                .setServices(namespace.services())
-                .setImpairedServices(namespace.impairedServices())
-                .setHeldServices(namespace.heldServices())
-                .setTotal(namespace.total())
-                .setHealthy(namespace.healthy())
-                .build();
+        UnaryResponder.read(observer, caller -> pastChanges.listChanges(caller, request), Supplier::get);
     }
 }

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
 import com.google.protobuf.ByteString;
+import io.serviceregistry.node.api.message.InstanceProtoMapper;
 import io.serviceregistry.node.api.operation.InstancePager.Page;
 import io.serviceregistry.node.api.operation.SelectedInstances;
 import io.serviceregistry.node.api.view.AuthorizedReadView;

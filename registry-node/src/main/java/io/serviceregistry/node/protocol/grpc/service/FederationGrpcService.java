@@ -1,9 +1,8 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.api.operation.RemoteLister;
 import io.serviceregistry.node.api.operation.RemoteOperations;
-import io.serviceregistry.node.api.request.ReadConsistencyParameters;
-import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.ListRemotesRequest;
@@ -12,73 +11,30 @@ import io.serviceregistry.proto.v1.RemoveRemoteRequest;
 import io.serviceregistry.proto.v1.RemoveRemoteResponse;
 import io.serviceregistry.proto.v1.SetRemoteRequest;
 import io.serviceregistry.proto.v1.SetRemoteResponse;
-import java.util.List;
+import java.util.function.Supplier;
 
-/** Serves the gRPC {@code FederationService}. The methods that manage remote clusters call {@link RemoteOperations}. */
+/** Serves the methods of the gRPC {@code FederationService} that manage the links. {@link FederatedReadGrpcService} adds the others. */
 final class FederationGrpcService extends FederationServiceGrpc.FederationServiceImplBase {
+    private final RemoteLister links;
     private final RemoteOperations remotes;
-    private final ResponseHeaderMapper headers;
 
-    FederationGrpcService(RemoteOperations remotes, ResponseHeaderMapper headers) {
+    FederationGrpcService(RemoteLister links, RemoteOperations remotes) {
+        this.links = links;
         this.remotes = remotes;
-        this.headers = headers;
     }
 
     @Override
     public void listRemotes(ListRemotesRequest request, StreamObserver<ListRemotesResponse> observer) {
-        ReadConsistencyParameters read =
-                request.getIncludeAdopted() ? ReadConsistencyParameters.LINEARIZABLE : ReadConsistencyParameters.LOCAL;
-        UnaryResponder.read(observer, caller -> remotes.list(caller, read), listing -> {
-            ListRemotesResponse.Builder response = ListRemotesResponse.newBuilder()
-                    .setHeader(headers.of(listing.from()))
-                    .addAllRemotes(RemoteStatusMapper.remotes(listing));
-            listing.from().view().locks().fence().movedNamespaces().stream()
-                    .filter(listing.visible())
-                    .forEach(response::addSuspendedNamespaces);
-            if (request.getIncludeAdopted()) {
-                addAdopted(listing, response);
-            }
-            return response.build();
-        });
-    }
-
-    private static void addAdopted(RemoteOperations.Listing listing, ListRemotesResponse.Builder response) {
-        listing.from().view().federation().adopted().forEach((namespace, adopted) -> {
-            if (listing.visible().test(namespace)) {
-                response.addAdoptedNamespacesBuilder()
-                        .setNamespace(namespace)
-                        .addAllFormerAddresses(listing.withAddresses() ? adopted.formerAddresses() : List.of());
-            } else {
-                response.setAdoptedFiltered(true);
-            }
-        });
+        UnaryResponder.read(observer, caller -> links.listRemotes(caller, request), Supplier::get);
     }
 
     @Override
     public void setRemote(SetRemoteRequest request, StreamObserver<SetRemoteResponse> observer) {
-        UnaryResponder.write(
-                observer,
-                caller -> remotes.set(
-                        caller,
-                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
-                        RemoteStatusMapper.remote(request.getRemote()),
-                        request.getSkipCheck()),
-                position -> SetRemoteResponse.newBuilder()
-                        .setHeader(headers.of(position))
-                        .build());
+        UnaryResponder.write(observer, caller -> remotes.setRemote(caller, request), response -> response);
     }
 
     @Override
     public void removeRemote(RemoveRemoteRequest request, StreamObserver<RemoveRemoteResponse> observer) {
-        UnaryResponder.write(
-                observer,
-                caller -> remotes.remove(
-                        caller,
-                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
-                        request.getName(),
-                        request.getSkipCheck()),
-                position -> RemoveRemoteResponse.newBuilder()
-                        .setHeader(headers.of(position))
-                        .build());
+        UnaryResponder.write(observer, caller -> remotes.removeRemote(caller, request), response -> response);
     }
 }

@@ -2,13 +2,14 @@ package io.serviceregistry.node.protocol.grpc.service;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.operation.RegistrationOperations.Renewed;
-import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.net.limits.ClientShedding;
 import io.serviceregistry.node.net.limits.ReconnectPolicy.Action;
 import io.serviceregistry.node.net.limits.ReconnectPolicy.Event;
@@ -189,8 +190,7 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
      * change its token. The limit on waiting calls is included, as only callers with unverified credentials reach it.
      */
     private static boolean isCredentialFailure(RuntimeException failure) {
-        return (failure instanceof AuthorizationException denied
-                        && denied.reason() == AuthorizationException.Reason.UNAUTHENTICATED)
+        return (failure instanceof AuthorizationException denied && denied.code() == ErrorCode.UNAUTHENTICATED)
                 || (failure instanceof NotServingException unknown
                         && unknown.reason() == NotServingException.Reason.CANNOT_TELL)
                 || failure instanceof TooManyWaitingReadsException;
@@ -201,13 +201,14 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
         KeepAliveResponse.Builder response = KeepAliveResponse.newBuilder().setCorrelationId(correlationId);
         if (renewed == null) {
             Throwable thrown = failure == null ? new IllegalStateException("neither renewed nor failed") : failure;
-            ErrorReason reason = UnaryResponder.reason(thrown);
-            boolean leaves = reason == ErrorReason.ERROR_REASON_NO_LEADER
-                    && reconnects.apply(Event.FAILED_STREAM_RENEWAL) == Action.CLOSE;
+            ErrorCode reason = UnaryResponder.reason(thrown);
+            boolean leaves =
+                    reason == ErrorCode.NO_LEADER && reconnects.apply(Event.FAILED_STREAM_RENEWAL) == Action.CLOSE;
             if (ApiErrors.cause(thrown) instanceof RuntimeException cause && (leaves || isCredentialFailure(cause))) {
                 setCloseCause(cause);
             }
-            return response.setError(reason).build();
+            return response.setError(ErrorReason.valueOf("ERROR_REASON_" + reason))
+                    .build();
         }
         if (groupId != 0) {
             bookmarks.take(renewed.caller(), groupId).ifPresent(response::setBookmarks);

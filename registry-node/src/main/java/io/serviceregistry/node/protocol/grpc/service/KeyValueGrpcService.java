@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.message.RequestFields;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.api.operation.KeyValueOperations;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
@@ -11,7 +13,6 @@ import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.kv.ByteValue;
 import io.serviceregistry.node.core.kv.KeyOperation;
 import io.serviceregistry.node.core.kv.KeyValue;
-import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.grpc.CallerContext;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.DeleteKeyRequest;
@@ -54,7 +55,7 @@ final class KeyValueGrpcService extends KeyValueServiceGrpc.KeyValueServiceImplB
                 caller -> keys.get(
                         caller,
                         new QualifiedName(request.getNamespace(), request.getKey()),
-                        GrpcRequestMapper.read(request.getRead()),
+                        RequestFields.read(request.getRead()),
                         null),
                 result -> size(result.entry().stream().toList(), false),
                 result -> {
@@ -77,7 +78,7 @@ final class KeyValueGrpcService extends KeyValueServiceGrpc.KeyValueServiceImplB
                         keysOnly,
                         Integer.toUnsignedLong(request.getPageSize()),
                         request.getPageToken(),
-                        GrpcRequestMapper.read(request.getRead())),
+                        RequestFields.read(request.getRead())),
                 page -> size(page.items(), keysOnly),
                 page -> ListKeysResponse.newBuilder()
                         .setHeader(taggedHeader(page.from(), request.getNamespace(), request.getPrefix()))
@@ -130,7 +131,7 @@ final class KeyValueGrpcService extends KeyValueServiceGrpc.KeyValueServiceImplB
                 observer,
                 caller -> keys.transact(
                         caller,
-                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
+                        RequestFields.requestId(request.hasRequestId(), request.getRequestId()),
                         request.getNamespace(),
                         operations(request)),
                 written -> PutKeyResponse.newBuilder()
@@ -145,11 +146,12 @@ final class KeyValueGrpcService extends KeyValueServiceGrpc.KeyValueServiceImplB
                 observer,
                 caller -> keys.transact(
                         caller,
-                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
+                        RequestFields.requestId(request.hasRequestId(), request.getRequestId()),
                         request.getNamespace(),
                         operations(request)),
                 written -> DeleteKeyResponse.newBuilder()
                         .setHeader(headers.of(written.position()))
+                        .setUnchanged(written.unchanged())
                         .setRevision(written.revision())
                         .build());
     }
@@ -160,11 +162,12 @@ final class KeyValueGrpcService extends KeyValueServiceGrpc.KeyValueServiceImplB
                 observer,
                 caller -> keys.transact(
                         caller,
-                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
+                        RequestFields.requestId(request.hasRequestId(), request.getRequestId()),
                         request.getNamespace(),
                         operations(request)),
                 written -> TransactResponse.newBuilder()
                         .setHeader(headers.of(written.position()))
+                        .setUnchanged(written.unchanged())
                         .setRevision(written.revision())
                         .build());
     }

@@ -1,13 +1,14 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.api.message.RequestFields;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.api.operation.LockOperations;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.lock.LockClaim;
 import io.serviceregistry.node.core.lock.SessionSpec;
-import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.grpc.CallerContext;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.AcquireLockRequest;
@@ -56,7 +57,7 @@ final class LockGrpcService extends LockServiceGrpc.LockServiceImplBase {
                 caller -> {
                     FieldValidator.number("ttl_millis", ttlMillis, MIN_TTL_MILLIS, MAX_TTL_MILLIS);
                     return locks.openSession(
-                            caller, GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()), spec);
+                            caller, RequestFields.requestId(request.hasRequestId(), request.getRequestId()), spec);
                 },
                 opened -> OpenSessionResponse.newBuilder()
                         .setHeader(headers.of(opened.position()))
@@ -70,7 +71,7 @@ final class LockGrpcService extends LockServiceGrpc.LockServiceImplBase {
                 observer,
                 caller -> locks.closeSession(
                         caller,
-                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
+                        RequestFields.requestId(request.hasRequestId(), request.getRequestId()),
                         request.getNamespace(),
                         request.getSessionId()),
                 position -> CloseSessionResponse.newBuilder()
@@ -87,7 +88,7 @@ final class LockGrpcService extends LockServiceGrpc.LockServiceImplBase {
                         request.getNamespace(),
                         Integer.toUnsignedLong(request.getPageSize()),
                         request.getPageToken(),
-                        GrpcRequestMapper.read(request.getRead())),
+                        RequestFields.read(request.getRead())),
                 page -> ListSessionsResponse.newBuilder()
                         .setHeader(headers.of(page.from()))
                         .addAllSessions(page.items().stream()
@@ -103,7 +104,7 @@ final class LockGrpcService extends LockServiceGrpc.LockServiceImplBase {
                 observer,
                 caller -> locks.acquire(
                         caller,
-                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
+                        RequestFields.requestId(request.hasRequestId(), request.getRequestId()),
                         new QualifiedName(request.getNamespace(), request.getName()),
                         request.getSessionId(),
                         request.getValue(),
@@ -124,12 +125,13 @@ final class LockGrpcService extends LockServiceGrpc.LockServiceImplBase {
                 observer,
                 caller -> locks.resume(
                         caller,
-                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
+                        RequestFields.requestId(request.hasRequestId(), request.getRequestId()),
                         request.getSkipWait(),
                         request.getSkipRemotes(),
                         request.getReclaimNamespace()),
-                position -> ResumeLocksResponse.newBuilder()
-                        .setHeader(headers.of(position))
+                resumed -> ResumeLocksResponse.newBuilder()
+                        .setHeader(headers.of(resumed.position()))
+                        .setUnchanged(resumed.unchanged())
                         .build());
     }
 
@@ -139,7 +141,7 @@ final class LockGrpcService extends LockServiceGrpc.LockServiceImplBase {
                 observer,
                 caller -> locks.release(
                         caller,
-                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
+                        RequestFields.requestId(request.hasRequestId(), request.getRequestId()),
                         new QualifiedName(request.getNamespace(), request.getName()),
                         request.getSessionId()),
                 position -> ReleaseLockResponse.newBuilder()
@@ -154,7 +156,7 @@ final class LockGrpcService extends LockServiceGrpc.LockServiceImplBase {
                 caller -> locks.holder(
                         caller,
                         new QualifiedName(request.getNamespace(), request.getName()),
-                        GrpcRequestMapper.read(request.getRead())),
+                        RequestFields.read(request.getRead())),
                 result -> {
                     var response = GetLockResponse.newBuilder().setHeader(headers.of(result.from()));
                     result.holder().ifPresent(holder -> response.setLock(lock(result.from(), holder)));
@@ -188,7 +190,7 @@ final class LockGrpcService extends LockServiceGrpc.LockServiceImplBase {
                         new QualifiedName(request.getNamespace(), request.getPrefix()),
                         Integer.toUnsignedLong(request.getPageSize()),
                         request.getPageToken(),
-                        GrpcRequestMapper.read(request.getRead())),
+                        RequestFields.read(request.getRead())),
                 page -> ListLocksResponse.newBuilder()
                         .setHeader(headers.of(page.from()))
                         .addAllLocks(page.items().stream()

@@ -2,6 +2,8 @@ package io.serviceregistry.node.protocol.grpc.service;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.api.message.InstanceProtoMapper;
+import io.serviceregistry.node.api.message.RequestFields;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.ServiceResult;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.ServiceSummary;
@@ -11,6 +13,7 @@ import io.serviceregistry.node.api.operation.SelectedInstances;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.OtherNamespaces;
 import io.serviceregistry.node.mapper.ProtoEnumMapper;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
@@ -96,7 +99,7 @@ final class LookupResponder {
                                 request.getNamespace(),
                                 Integer.toUnsignedLong(request.getPageSize()),
                                 request.getPageToken(),
-                                GrpcRequestMapper.read(request.getRead(), defaultLevel)),
+                                RequestFields.read(request.getRead(), defaultLevel)),
                 this::response);
     }
 
@@ -134,6 +137,12 @@ final class LookupResponder {
                 .setNextPageToken(page.nextToken())
                 .setMatching(selection.instances().size());
         selection.emptyReason().ifPresent(reason -> response.setEmptyReason(emptyReason(reason)));
+        if (selection.total() == 0) {
+            response.addAllOtherNamespaces(OtherNamespaces.of(
+                    answer.from().view(),
+                    answer.service().service(),
+                    answer.from().permissions()::canDiscover));
+        }
         // A mirror has no leases.
         boolean plain = withoutLeases || !answer.from().origin().isLocal();
         return response.build()
@@ -152,6 +161,7 @@ final class LookupResponder {
     private static io.serviceregistry.proto.v1.ServiceSummary summary(ServiceSummary service) {
         io.serviceregistry.proto.v1.ServiceSummary.Builder summary =
                 io.serviceregistry.proto.v1.ServiceSummary.newBuilder()
+                        .setNamespace(service.service().namespace())
                         .setService(service.service().service())
                         .setTotal(service.total())
                         .setHealthy(service.healthy())

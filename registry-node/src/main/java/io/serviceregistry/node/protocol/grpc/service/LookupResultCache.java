@@ -11,6 +11,7 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.core.view.ServiceView;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Caches the selected and encoded instances of each lookup, and patches them when the service changes. Thread-safe. */
 final class LookupResultCache {
@@ -62,7 +63,7 @@ final class LookupResultCache {
                                 found,
                                 () -> CacheEntry.EMPTY,
                                 (entry, changes) ->
-                                        createEntry(found, choice, entry.rows().patch(changes, each -> row(key, each))))
+                                        createEntry(found, key, entry.rows().patch(changes, each -> row(key, each))))
                         .selection())
                 .orElseGet(() -> new EncodedLookupResult(SelectedInstances.of(view, service, choice), List.of()));
     }
@@ -80,12 +81,17 @@ final class LookupResultCache {
         });
     }
 
-    private static CacheEntry createEntry(
-            ServiceView service, InstanceSelectionCriteria choice, InstanceRows<EncodedInstance> rows) {
+    private CacheEntry createEntry(ServiceView service, Key key, InstanceRows<EncodedInstance> rows) {
+        InstanceSelectionCriteria choice = key.choice();
+        boolean anyLive = SelectedInstances.hasLive(rows);
+        Function<EncodedInstance, ByteString> encoding =
+                row -> anyLive && row.view().isRetained()
+                        ? instances.withoutLease(key.remoteName(), row.view().besideLive(true))
+                        : row.encoding();
         return new CacheEntry(
                 rows,
                 new EncodedLookupResult(
                         SelectedInstances.of(service, choice, rows, EncodedInstance::view),
-                        SelectedInstances.select(choice, rows, EncodedInstance::encoding)));
+                        SelectedInstances.select(choice, rows, encoding)));
     }
 }

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
 import com.google.protobuf.ByteString;
+import io.serviceregistry.node.api.message.InstanceProtoMapper;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.protocol.common.InstanceEncodingCache;
@@ -15,9 +16,9 @@ final class ProtobufInstanceCache {
     /** Maximum size of the cache, enough for about 20,000 typical instances. */
     static final long MAX_BYTES = 16 << 20;
 
-    private record MirroredKey(String remoteName, InstanceKey key) {}
+    private record VariantKey(String remoteName, InstanceKey key, boolean standby) {}
 
-    /** Keyed by {@link InstanceKey} for local instances, and by {@link MirroredKey} for others. */
+    /** Keyed by {@link InstanceKey} for local instances that are not on standby, and by {@link VariantKey} for others. */
     private final InstanceEncodingCache<Object, ByteString> cache;
 
     ProtobufInstanceCache() {
@@ -37,7 +38,7 @@ final class ProtobufInstanceCache {
     ByteString withoutLease(String remoteName, InstanceView view) {
         InstanceKey key = view.instance().key();
         return cache.get(
-                remoteName.isEmpty() ? key : new MirroredKey(remoteName, key),
+                remoteName.isEmpty() && !view.standby() ? key : new VariantKey(remoteName, key, view.standby()),
                 view,
                 changed -> InstanceProtoMapper.withoutLease(changed).toByteString());
     }

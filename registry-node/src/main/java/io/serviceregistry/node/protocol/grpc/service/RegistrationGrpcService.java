@@ -2,9 +2,11 @@ package io.serviceregistry.node.protocol.grpc.service;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.api.message.RequestFields;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
-import io.serviceregistry.node.mapper.ResponseHeaderMapper;
+import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DeregisterResponse;
@@ -45,7 +47,7 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
                 observer,
                 caller -> registrations.register(
                         caller,
-                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
+                        RequestFields.requestId(request.hasRequestId(), request.getRequestId()),
                         GrpcRequestMapper.instance(request),
                         GrpcRequestMapper.condition(request),
                         request.getPreviousLeaseId()),
@@ -53,6 +55,7 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
                         .setHeader(headers.of(registered.position()))
                         .setLeaseId(registered.leaseId())
                         .setTtlMillis(registered.ttlMillis())
+                        .addAllExclusiveTags(request.getInstance().getExclusiveTagsList())
                         .build());
     }
 
@@ -80,7 +83,7 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
                 observer,
                 caller -> registrations.update(
                         caller,
-                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
+                        RequestFields.requestId(request.hasRequestId(), request.getRequestId()),
                         GrpcRequestMapper.update(request)),
                 updated -> UpdateResponse.newBuilder()
                         .setHeader(headers.of(updated.position()))
@@ -94,7 +97,7 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
                 observer,
                 caller -> registrations.reportCheck(
                         caller,
-                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
+                        RequestFields.requestId(request.hasRequestId(), request.getRequestId()),
                         GrpcRequestMapper.report(request)),
                 updated -> ReportCheckResponse.newBuilder()
                         .setHeader(headers.of(updated.position()))
@@ -108,11 +111,15 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
                 observer,
                 caller -> registrations.deregister(
                         caller,
-                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
-                        GrpcRequestMapper.key("key", request.hasKey(), request.getKey()),
-                        request.getLeaseId()),
-                position -> DeregisterResponse.newBuilder()
-                        .setHeader(headers.of(position))
+                        RequestFields.requestId(request.hasRequestId(), request.getRequestId()),
+                        new DeregisterInstance(
+                                RequestFields.key("key", request.hasKey(), request.getKey()),
+                                request.getLeaseId(),
+                                request.getReason(),
+                                request.getCrashed())),
+                done -> DeregisterResponse.newBuilder()
+                        .setHeader(headers.of(done.position()))
+                        .setReasonRecorded(done.reasonRecorded())
                         .build());
     }
 }

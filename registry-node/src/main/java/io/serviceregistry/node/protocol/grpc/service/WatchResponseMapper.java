@@ -1,14 +1,16 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
+import io.serviceregistry.node.api.message.InstanceProtoMapper;
+import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.api.operation.WatchOperations;
 import io.serviceregistry.node.api.operation.WatchParameters;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.OtherNamespaces;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.mapper.ProtoEnumMapper;
-import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.watch.BookmarkSharing;
 import io.serviceregistry.node.watch.WatchEvent;
 import io.serviceregistry.node.watch.WatchMessage;
@@ -167,6 +169,9 @@ record WatchResponseMapper(ResponseHeaderMapper headers, ProtobufInstanceCache e
                     .setHeld(selection.held())
                     .setTotal(selection.total());
             selection.emptyReason().ifPresent(reason -> service.setEmptyReason(LookupResponder.emptyReason(reason)));
+            if (selection.total() == 0) {
+                service.addAllOtherNamespaces(OtherNamespaces.of(synced.view(), name, synced.visible()));
+            }
             mapped.addServices(service);
         });
         return mapped.build();

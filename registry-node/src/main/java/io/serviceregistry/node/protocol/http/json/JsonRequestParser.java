@@ -1,6 +1,8 @@
 package io.serviceregistry.node.protocol.http.json;
 
+import com.fasterxml.jackson.core.ErrorReportConfiguration;
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
@@ -21,7 +23,7 @@ import io.serviceregistry.node.net.limits.ParsedRequestPool;
 import io.serviceregistry.node.protocol.http.CrossOriginPolicy;
 import io.serviceregistry.node.protocol.http.ProblemDetails;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Parses the JSON body of an HTTP request.
  *
  * <p>The content type may be missing or a client's default: curl and PowerShell send the form type, and {@code fetch} sends plain text. Any
- * web page can send these types cross-origin, so {@link CrossOriginPolicy} rejects such pages before the body is parsed.
+ * web page can send these types cross-origin, so {@link CrossOriginPolicy} rejects such pages before the body is parsed. A charset in the
+ * content type is ignored, as RFC 8259 specifies.
  */
 public final class JsonRequestParser {
     /** Maximum nesting depth of a JSON body: ten times the depth of any valid request, and safe for the stack. */
@@ -39,17 +42,26 @@ public final class JsonRequestParser {
     /** Maximum number of tokens in a JSON body. A megabyte of the densest real requests, Eureka's replication batches, has about 100,000. */
     static final int MAX_TOKENS = 131_072;
 
-    /** Length up to which a text is parsed without counting its tokens first. Its tree takes at most about 100 KiB. */
-    private static final int MAX_UNCOUNTED_LENGTH = 2 << 10;
+    /** Size up to which a body is parsed without counting its tokens first. Its tree takes at most about 100 KiB. */
+    private static final int MAX_UNCOUNTED_BYTES = 2 << 10;
+
+    /** Maximum number of characters of an unquoted word that an error repeats, because the word may be a secret. */
+    private static final int MAX_REPEATED_LENGTH = 4;
+
+    private static final JsonFactory FORMAT = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(MAX_DEPTH)
+                    .maxTokenCount(MAX_TOKENS)
+                    .build())
+            .errorReportConfiguration(ErrorReportConfiguration.builder()
+                    .maxErrorTokenLength(MAX_REPEATED_LENGTH)
+                    .build())
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .build();
 
     /** Preserves numbers as written, because {@code 1.10} may be a version. */
-    private static final ObjectReader READER = JsonMapper.builder(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxNestingDepth(MAX_DEPTH)
-                            .maxTokenCount(MAX_TOKENS)
-                            .build())
-                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                    .build())
+    private static final ObjectReader READER = JsonMapper.builder()
             .enable(DeserializationFeature.USE_BIG_INTEGER_FOR_INTS)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
@@ -57,7 +69,7 @@ public final class JsonRequestParser {
             .reader();
 
     private static final String RULE =
-            "one JSON value, nested at most " + MAX_DEPTH + " deep, without a name twice in one object";
+            "one JSON value in UTF-8, nested at most " + MAX_DEPTH + " deep, without a name twice in one object";
 
     private JsonRequestParser() {}
 
@@ -85,21 +97,31 @@ public final class JsonRequestParser {
      * @param memory reserves the estimated size of the tree in bytes before it is built, or throws
      */
     public static JsonNode read(AggregatedHttpRequest request, LongConsumer memory) {
-        String text =
-                JsonBodyDecoder.decode(request.contentType(), request.content().array());
-        try (JsonParser parser = READER.createParser(text)) {
-            if (text.length() > MAX_UNCOUNTED_LENGTH) {
-                memory.accept(text.length() + ParsedRequestPool.VALUE_BYTES * countTokens(text));
+        byte[] body = request.content().array();
+        if (body.length == 0) {
+            return MissingNode.getInstance();
+        }
+        try (JsonParser parser = newParser(body)) {
+            if (body.length > MAX_UNCOUNTED_BYTES) {
+                memory.accept(body.length + ParsedRequestPool.VALUE_BYTES * countTokens(body));
             }
-            return read(text, parser);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // cannot happen for an in-memory string
+            return read(parser);
+        } catch (IOException e) { // bytes that Jackson takes for malformed UTF-32
+            throw FieldValidationException.describing("body", "not text", RULE);
         }
     }
 
+    /**
+     * Returns a parser with its own factory. A shared one retains thousands of field names of any length, and copies them all for each body
+     * with a new name. If its table of names is disabled instead, malformed UTF-8 is silently replaced.
+     */
+    private static JsonParser newParser(byte[] body) throws IOException {
+        return FORMAT.copy().createParser(body);
+    }
+
     /** Returns the number of tokens up to the first syntax error, which the parse that follows reports. */
-    private static long countTokens(String text) throws IOException {
-        try (JsonParser parser = READER.createParser(text).disable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)) {
+    private static long countTokens(byte[] body) throws IOException {
+        try (JsonParser parser = newParser(body).disable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)) {
             try {
                 parser.nextToken();
                 parser.skipChildren();
@@ -113,17 +135,23 @@ public final class JsonRequestParser {
         }
     }
 
-    private static JsonNode read(String text, JsonParser parser) throws IOException {
+    private static JsonNode read(JsonParser parser) throws IOException {
         try {
             JsonNode json = READER.readTree(parser);
             if (parser.nextToken() != null) {
-                throw FieldValidationException.describing("body", JsonSyntaxErrors.trailingContent(text, parser), RULE);
+                throw invalid(parser.currentTokenLocation(), "unexpected content after the JSON value");
             }
             return json == null ? MissingNode.getInstance() : json;
         } catch (JsonProcessingException e) {
-            throw FieldValidationException.describing("body", JsonSyntaxErrors.describe(text, parser, e), RULE);
+            throw invalid(
+                    Objects.requireNonNullElse(e.getLocation(), parser.currentLocation()), e.getOriginalMessage());
         } catch (NumberFormatException e) { // Jackson does not wrap BigDecimal's exception
-            throw FieldValidationException.describing("body", JsonSyntaxErrors.exponentOverflow(text, parser), RULE);
+            throw invalid(parser.currentTokenLocation(), "the exponent of a number is too large");
         }
+    }
+
+    private static FieldValidationException invalid(JsonLocation at, String problem) {
+        return FieldValidationException.describing(
+                "body", "line " + at.getLineNr() + ", column " + at.getColumnNr() + ": " + problem, RULE);
     }
 }

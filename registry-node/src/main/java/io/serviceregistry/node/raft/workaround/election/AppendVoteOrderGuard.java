@@ -16,7 +16,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 /**
  * Prevents this node from voting, for another node or for itself, while entries of an earlier term are being appended to its log.
  *
- * <p><b>Why it is needed.</b> Ratis 3.3.0 checks the term of a leader's entries under the division lock, releases the lock, and then
+ * <p><b>Why it is needed.</b> Ratis 3.3.1 checks the term of a leader's entries under the division lock, releases the lock, and then
  * appends them ({@code RaftServerImpl.appendEntriesAsync}). In between, the node may vote in a higher term based on a log that lacks the
  * entries, then append them and acknowledge them to the former leader. That leader counts a majority and acknowledges the write, and the
  * new leader, elected without it, overwrites it. If the new leader is this node, the old entries truncate entries that it has acknowledged

@@ -14,7 +14,7 @@ import org.apache.ratis.util.TimeDuration;
 /**
  * Lengthens Ratis' election timeouts while an election is slow or fails repeatedly. Thread-safe, never blocks.
  *
- * <p>A round includes the voters' fsyncs, but Ratis 3.3.0 limits it to the fixed election timeout, so slow disks prevent every election.
+ * <p>A round includes the voters' fsyncs, but Ratis 3.3.1 limits it to the fixed election timeout, so slow disks prevent every election.
  * The extension follows this node's own fsync time, and doubles from the third consecutive term without a working leader. It ends when
  * an entry of the current term is applied. Failed pre-votes do not count, so a partition does not delay the election that follows it.
  *

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Starts an election as soon as the leader has been unresponsive for an election timeout.
  *
- * <p>Ratis 3.3.0 reacts later: a follower sleeps for a timeout, checks whether a heartbeat arrived meanwhile, and if so sleeps for another.
+ * <p>Ratis 3.3.1 reacts later: a follower sleeps for a timeout, checks whether a heartbeat arrived meanwhile, and if so sleeps for another.
  * Detecting a dead leader thus takes up to twice the maximum timeout ({@code FollowerState}).
  *
  * <p>This class follows the same steps as Ratis. It first runs a pre-vote, which members deny while they are in contact with a leader. If a

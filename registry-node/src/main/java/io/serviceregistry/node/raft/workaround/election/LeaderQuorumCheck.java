@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes a leader step down if no majority responds to it and acknowledges its entries. Must run once a second, on one thread. Does not block.
  *
- * <p>Ratis 3.3.0 checks this only after an election timeout without any event ({@code LeaderStateImpl.EventProcessor}), and each entry
+ * <p>Ratis 3.3.1 checks this only after an election timeout without any event ({@code LeaderStateImpl.EventProcessor}), and each entry
  * that the leader appends is an event. It also counts a follower that replies only to heartbeats. Here such a follower stops counting once
  * new streams have not helped ({@link StalledFollowerMonitor#isLost}), because an election would only add to the delay of slow disks.
  */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Allows a candidate only one round of vote requests per pre-vote.
  *
- * <p>In a forced election, Ratis 3.3.0 skips the pre-vote in every round, not only in the first ({@code LeaderElection.skipPreVote}). A
+ * <p>In a forced election, Ratis 3.3.1 skips the pre-vote in every round, not only in the first ({@code LeaderElection.skipPreVote}). A
  * candidate that gets no responses raises its term in each round, and deposes a healthy leader with every request that gets through. Ratis
  * has no call to cancel a candidacy, but a round in which no request can be sent has that effect: the candidate becomes a follower, and its
  * next election starts with a pre-vote. Thread-safe.

@@ -47,7 +47,7 @@ class AccessDomainTest {
     private static final CommandOutcome UNKNOWN = CommandOutcome.rejected(RejectionReason.UNAUTHENTICATED);
     private static final Command REGISTER = Fixtures.register("payments/i-1");
 
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
 
     @BeforeEach
     void enforceAccessControl() {

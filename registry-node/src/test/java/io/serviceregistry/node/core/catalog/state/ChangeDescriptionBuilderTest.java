@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class ChangeDescriptionBuilderTest {
     private static final String INSTANCE = "cart/a";
 
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
 
     @Test
     void quotesTheOutputOfFailingChecks() {

@@ -39,7 +39,8 @@ class ChangeHistoryTableTest {
     @ParameterizedTest
     @CsvSource({"9, 4000", "10, 2500"})
     void fromLevel10AWideOverrideRecordsAShareOfEachService(int level, long share) {
-        RegistryState machine = new RegistryState(StateMachineDriver.started().image());
+        RegistryState machine = new RegistryState(
+                StateMachineDriver.startedAt(FeatureLevel.FIRST).image());
         for (int i = 0; i <= 12_000; i++) {
             machine.apply(LoggedCommand.internal(
                     Fixtures.register(Fixtures.inZone("a", Fixtures.spec("s" + i / 4_000 + "/i" + i)))));
@@ -56,7 +57,7 @@ class ChangeHistoryTableTest {
 
     @Test
     void recordsCallerAndReasonFromItsFeatureLevel() {
-        StateMachineDriver registry = StateMachineDriver.started();
+        StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
         registry.registerMany("payments", 1, 1_000, 0);
         registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.ACCESS_CONTROL));
         InstanceKey key = Fixtures.key("payments/i-0");

@@ -41,7 +41,7 @@ class CheckResultMergerTest {
     private static final HealthCheck REDACTED_READY = probed("ready", CRITICAL, PROBE.withoutSecrets(), 0);
     private static final ProtocolSpecificData ORIGIN = new ProtocolSpecificData("eureka", "{}");
 
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
 
     @Test
     void probesAndOriginsAreRejectedBelowTheirFeatureLevel() {

@@ -34,7 +34,7 @@ class EvictionTest {
         DATA_SIZE
     }
 
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
 
     @ParameterizedTest
     @EnumSource

@@ -8,8 +8,6 @@ import io.serviceregistry.node.core.catalog.EndpointAddresses;
 import io.serviceregistry.node.core.catalog.InstanceGroup;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
@@ -57,7 +55,6 @@ class HostIndexTest {
     @Test
     void aDrainFindsTheInstancesThatAreOnItsHostNowAlsoAfterARestart() {
         StateMachineDriver registry = StateMachineDriver.started();
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
         for (int i = 0; i < 200; i++) {
             registry.apply(Fixtures.register(on("web/" + i, "h" + i)));
         }

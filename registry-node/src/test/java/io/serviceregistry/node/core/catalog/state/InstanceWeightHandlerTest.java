@@ -25,7 +25,6 @@ import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
@@ -210,8 +209,7 @@ class InstanceWeightHandlerTest {
     }
 
     private static StateMachineDriver atLevel(int level) {
-        StateMachineDriver driver = StateMachineDriver.started();
-        driver.apply(new RaiseFeatureLevel(driver.term(), level));
+        StateMachineDriver driver = StateMachineDriver.startedAt(level);
         return driver;
     }
 }

@@ -41,7 +41,7 @@ class ReusedEndpointsTest {
     private static final int SIZE = 6;
     private static final String FIRST = "http://pod-0:80";
 
-    private StateMachineDriver registry = StateMachineDriver.started();
+    private StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
     private List<LeaseExpiryCandidate> pay = startPay(FeatureLevel.NEWEST);
 
     @ParameterizedTest
@@ -61,7 +61,7 @@ class ReusedEndpointsTest {
 
     @Test
     void theLevelOfTheLastReleaseKeepsItsRule() {
-        registry = StateMachineDriver.started();
+        registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
         pay = startPay(FeatureLevel.MIXED_TTL_PARTITIONS);
         expirePay();
         start("orders/new", FIRST);

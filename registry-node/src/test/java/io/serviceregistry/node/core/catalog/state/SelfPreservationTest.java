@@ -22,6 +22,7 @@ import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Test;
 class SelfPreservationTest {
     private static final long MAX_PRESERVATION = ClusterSettings.DEFAULT.maxPreservationMillis();
 
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
 
     @Nested
     class AMassExpiry {
@@ -127,7 +128,8 @@ class SelfPreservationTest {
 
         @Test
         void canBeTurnedOff() {
-            StateMachineDriver disabled = StateMachineDriver.started(
+            StateMachineDriver disabled = StateMachineDriver.startedAt(
+                    FeatureLevel.FIRST,
                     new ClusterSettings(5_000, 600_000, 1_000, 100, 1_000, 100, 1, MAX_PRESERVATION));
             disabled.registerMany("payments", 9, TTL_MILLIS, 0);
             disabled.advance(TTL_MILLIS);

@@ -40,7 +40,7 @@ class ServiceAndZoneOverrideTest {
     private static final OverrideScope PAYMENTS = OverrideScope.of(service("payments"));
     private static final OverrideScope ZONE_A = zone("zone-a");
 
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
     private final LeaseExpiryCandidate first = registry.register(registration("payments/i-1", "zone-a"));
 
     ServiceAndZoneOverrideTest() {

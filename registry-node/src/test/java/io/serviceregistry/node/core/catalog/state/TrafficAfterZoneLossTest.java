@@ -26,7 +26,7 @@ class TrafficAfterZoneLossTest {
     private static final CommandOutcome LAST_INSTANCE =
             new CommandOutcome.Rejected(RejectionReason.LAST_HEALTHY_INSTANCE, 1);
 
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
     private final List<LeaseExpiryCandidate> blue = start("blue", 4);
     private final List<LeaseExpiryCandidate> green = start("green", 6);
     private final List<LeaseExpiryCandidate> both =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.core.cluster.CompareStates;
 import io.serviceregistry.node.core.cluster.DigestReport;
 import io.serviceregistry.node.core.cluster.state.DigestComparison.Verdict;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +83,7 @@ class DigestComparisonTest {
 
     @Nested
     class InTheLog {
-        private final StateMachineDriver registry = StateMachineDriver.started();
+        private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
 
         @Test
         void aComparisonIsPartOfTheStateAndOfItsDigest() {

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
 class KeyValueDomainTest {
-    private StateMachineDriver registry = StateMachineDriver.started();
+    private StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
 
     @BeforeEach
     void raiseLevel() {
@@ -232,8 +232,7 @@ class KeyValueDomainTest {
 
     @Test
     void level9KeepsItsRulesForSessionsAndTransactions() {
-        registry = StateMachineDriver.started();
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.FEDERATION));
+        registry = StateMachineDriver.startedAt(FeatureLevel.FEDERATION);
         long session = open(SessionSpec.of(name("s"), 0));
         KeyOperation[] many = IntStream.range(0, 129)
                 .mapToObj(i -> write(Type.PUT, "k" + i, session))
@@ -343,7 +342,6 @@ class KeyValueDomainTest {
                 old.expiries(),
                 old.preserved(),
                 old.clients(),
-                old.requests(),
                 old.comparison(),
                 old.access(),
                 old.history(),

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class FencingTest {
     private static final String INSTANCE = "payments/i-3";
 
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
 
     @Nested
     class WhenAnInstanceIsRegisteredAgain {

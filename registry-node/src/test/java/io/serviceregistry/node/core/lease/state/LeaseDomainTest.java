@@ -36,8 +36,8 @@ class LeaseDomainTest {
     private final ApplyContext context = new ApplyContext(1, 0, 0, 0, 0, ClusterSettings.DEFAULT, FeatureLevel.NEWEST);
     private final LeaseTable table = new LeaseTable(1, 0, PersistentIdMap.empty(), TreePMap.empty());
     private final LeaseDomain leases = new LeaseDomain(context, table, () -> POLICY_REVISION, 0, 1);
-    private final StateMachineKernel kernel = new StateMachineKernel(
-            context, new IdempotencyTable(TreePMap.empty(), TreePMap.empty()), command -> null, leases);
+    private final StateMachineKernel kernel =
+            new StateMachineKernel(context, new IdempotencyTable(TreePMap.empty()), command -> null, leases);
     private final Sessions sessions = new Sessions();
 
     LeaseDomainTest() {

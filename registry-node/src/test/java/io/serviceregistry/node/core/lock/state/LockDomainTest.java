@@ -28,18 +28,22 @@ import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateInvariants;
 import io.serviceregistry.node.testkit.StateMachineDriver;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LockDomainTest {
     private static final QualifiedName LOCK = name("orders/leader");
     private static final long TTL = 3_000;
 
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.FIRST);
+    private long sequence;
 
     @BeforeEach
     void raiseLevel() {
@@ -115,6 +119,59 @@ class LockDomainTest {
                 .isEqualTo(new CommandOutcome.Rejected(RejectionReason.SESSION_NOT_FOUND, dead));
     }
 
+    @ParameterizedTest
+    @CsvSource({"holder, operator, true", "holder, operator, false", "node:n1, node:n1, true"})
+    void aLockThatIsTakenAwayPassesOnWhenItsSessionWouldHaveExpired(String opener, String taker, boolean release) {
+        long former = openAs(opener);
+        long waiter = open();
+        acquire(former, true);
+        acquire(waiter, true);
+
+        assertThat(as(taker, release ? new ReleaseLock(LOCK, former) : new CloseSession("default", former)))
+                .isEqualTo(CommandOutcome.DONE);
+        assertThat(as(taker, new CloseSession("default", former)))
+                .isEqualTo(new CommandOutcome.Rejected(RejectionReason.SESSION_NOT_FOUND, former));
+        registry.advance(TTL - 1);
+        assertThat(((CommandOutcome.Renewed) registry.apply(Fixtures.renew(former))).unknown())
+                .containsExactly(former);
+        registry.apply(Fixtures.renew(waiter));
+        registry.expireAll();
+        assertThat(registry.image().locks().findHolder(LOCK)).isEmpty();
+
+        registry.advance(1);
+        registry.expireAll();
+        assertThat(holder().sessionId()).isEqualTo(waiter);
+    }
+
+    @Test
+    void aLockThatIsTakenAwayPassesOnWhenItsHolderClosesTheSession() {
+        long former = openAs("holder");
+        acquire(former, true);
+        as("operator", new CloseSession("default", former));
+        long next = open();
+        assertThat(acquire(next, false)).isZero();
+
+        assertThat(as("holder", new CloseSession("default", former))).isEqualTo(CommandOutcome.DONE);
+
+        assertThat(acquire(next, false)).isPositive();
+    }
+
+    @Test
+    void anyClientEndsAConsulSessionOrAWaitAtOnce() {
+        long consul = ((CommandOutcome.Registered)
+                        as("consul", new OpenSession(new SessionSpec(LOCK, TTL, false, 0, "{}"))))
+                .leaseId();
+        long leaving = openAs("waiter");
+        long next = open();
+        Stream.of(consul, leaving, next).forEach(session -> acquire(session, true));
+
+        as("operator", new ReleaseLock(LOCK, leaving));
+        as("operator", new CloseSession("default", consul));
+
+        assertThat(holder().sessionId()).isEqualTo(next);
+        assertThat(registry.image().locks().findSession("default", leaving)).isPresent();
+    }
+
     @Test
     void aSessionCannotBeUsedInAnotherNamespace() {
         long session = open();
@@ -128,14 +185,15 @@ class LockDomainTest {
     @Test
     void oneReleaseNotifiesOneOfAThousandWaitersAndLeavesTheCatalogRevision() {
         long revision = registry.revision();
-        List<Long> sessions = openMany(LockDomain.MAX_WAITERS + 2);
+        List<Long> sessions = new ArrayList<>(List.of(openAs("c")));
+        sessions.addAll(openMany(LockDomain.MAX_WAITERS + 1));
         List<CommandOutcome> outcomes = registry.applyTogether(
                 sessions.stream().map(id -> new AcquireLock(LOCK, id, "", true)).toArray(Command[]::new));
         assertThat(outcomes)
                 .filteredOn(CommandOutcome.Rejected.class::isInstance)
                 .containsExactly(new CommandOutcome.Rejected(RejectionReason.TOO_MANY_LOCK_WAITERS, 1_000));
 
-        var released = registry.request(new RequestId("c", 1, 1, 0), new ReleaseLock(LOCK, sessions.get(0)));
+        var released = registry.request(new RequestId("c", ++sequence, 1, 0), new ReleaseLock(LOCK, sessions.get(0)));
 
         assertThat(released.topics())
                 .containsExactlyInAnyOrder(ChangeTopic.lockHolder(LOCK), ChangeTopic.lockWaiter(LOCK, sessions.get(1)));
@@ -225,6 +283,16 @@ class LockDomainTest {
                 .get(0)
                 .result()
                 .outcome();
+    }
+
+    private CommandOutcome as(String client, Command command) {
+        return registry.request(new RequestId(client, ++sequence, 1, 0), command)
+                .result()
+                .outcome();
+    }
+
+    private long openAs(String client) {
+        return ((CommandOutcome.Registered) as(client, new OpenSession(SessionSpec.of(LOCK, TTL)))).leaseId();
     }
 
     private long open() {

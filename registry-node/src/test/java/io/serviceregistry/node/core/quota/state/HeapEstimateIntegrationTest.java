@@ -200,7 +200,6 @@ class HeapEstimateIntegrationTest {
                 full.expiries(),
                 full.preserved(),
                 full.clients(),
-                full.requests(),
                 full.comparison(),
                 full.access(),
                 TreePMap.empty(),

@@ -48,8 +48,8 @@ class QuotaDomainTest {
     private static final long LIMIT = 64 << 10;
     private static final CommandOutcome FULL = exceeded(ExceededLimit.DATA_SIZE, LIMIT);
 
-    private final StateMachineDriver registry =
-            StateMachineDriver.started(new ClusterSettings(0, 1_000, 1_000_000, 200, 1_000, 100, 5, 600_000));
+    private final StateMachineDriver registry = StateMachineDriver.startedAt(
+            FeatureLevel.FIRST, new ClusterSettings(0, 1_000, 1_000_000, 200, 1_000, 100, 5, 600_000));
 
     @BeforeEach
     void raiseLevel() {

@@ -86,7 +86,7 @@ class ConsulIndexPropertyTest {
                 catalog.all()
                         .filter(each -> each.status() == CheckStatus.CRITICAL)
                         .toList();
-            case EVERYTHING, NOTHING -> catalog.all().toList();
+            case EVERYTHING -> catalog.all().toList();
         };
     }
 

@@ -3,6 +3,12 @@ package io.serviceregistry.node.protocol.consul.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.protocol.consul.ConsulApiFixture;
 import io.serviceregistry.node.testkit.ManualClock;
 import java.time.Duration;
@@ -14,7 +20,7 @@ class TtlCheckTimersTest {
     private static final String WEB =
             "'Name':'web','Checks':[{'TTL':'1h'},{'CheckID':'job','TTL':'10s','Status':'passing'}]";
 
-    private final ConsulApiFixture agent = new ConsulApiFixture();
+    private final ConsulApiFixture agent = new ConsulApiFixture(FeatureLevel.KEPT_LEASES - 1);
     private final ManualClock clock = new ManualClock();
     private long registryMillis;
     private final TtlCheckTimers timers = new TtlCheckTimers(
@@ -55,6 +61,39 @@ class TtlCheckTimersTest {
         timers.tick(catalog());
 
         assertThat(statusAfter(9, catalog())).isEqualTo(CheckStatus.PASSING);
+        assertThat(statusAfter(2, catalog())).isEqualTo(CheckStatus.CRITICAL);
+    }
+
+    /** A node below level 14 counts the heartbeats of each registration from 0, so the count can be the same at every tick. */
+    @Test
+    void aNewLeaseRestartsTheTimerWhileOlderNodesMayCountHeartbeats() {
+        assertThat(catalog().view().featureLevel()).isLessThan(FeatureLevel.KEPT_LEASES);
+        InstanceSpec registered = agent.spec("web");
+        InstanceSpec.Builder afterOneHeartbeat = registered.toBuilder()
+                .origin(new ProtocolSpecificData(
+                        registered.origin().protocol(),
+                        registered
+                                .origin()
+                                .document()
+                                .replace("\"ttlMillis\":10000", "\"ttlMillis\":10000,\"beats\":1")));
+
+        for (int round = 0; round < 3; round++) {
+            agent.node.applyAsOperator(new RegisterInstance(afterOneHeartbeat.build(), Condition.NONE, 0, 0));
+            timers.tick(catalog());
+            assertThat(statusAfter(6, catalog())).isEqualTo(CheckStatus.PASSING);
+        }
+        assertThat(statusAfter(5, catalog())).isEqualTo(CheckStatus.CRITICAL);
+    }
+
+    @Test
+    void registeringAnotherCheckRestartsNoTimer() {
+        agent.node.applyAsOperator(new RaiseFeatureLevel(1, FeatureLevel.NEWEST));
+        assertThat(statusAfter(9, catalog())).isEqualTo(CheckStatus.PASSING);
+        agent.put("agent/check/register {'Name':'disk','ServiceID':'web','TTL':'1h'}");
+        timers.tick(catalog());
+        agent.put("agent/check/register {'ID':'service:web:1','Name':'lease','ServiceID':'web','TTL':'2h'}");
+        timers.tick(catalog());
+
         assertThat(statusAfter(2, catalog())).isEqualTo(CheckStatus.CRITICAL);
     }
 

@@ -2,17 +2,18 @@ package io.serviceregistry.node.protocol.grpc.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.api.message.InstanceProtoMapper;
+import io.serviceregistry.node.api.message.InstanceSpecProtoMapper;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.codec.CommandCodec;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.ExclusiveTags;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
-import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.state.BackupRestorer;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -37,6 +38,7 @@ class InstanceSpecCopyTest {
             .ttlMillis(20_000)
             .removeAfterMillis(30_000)
             .origin(new ProtocolSpecificData("eureka", "{}"))
+            .exclusive(ExclusiveTags.of(List.of("primary"), List.of("Primary")))
             .build();
 
     @Test
@@ -92,7 +94,6 @@ class InstanceSpecCopyTest {
     @Test
     void updatesAndARestoreKeepEveryOtherField() {
         StateMachineDriver registry = StateMachineDriver.started();
-        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
 
         registry.register(Fixtures.register(FULL.withWeight(1)));
         registry.apply(Fixtures.updateWeight("payments/i-1", 0, FULL.weight()));

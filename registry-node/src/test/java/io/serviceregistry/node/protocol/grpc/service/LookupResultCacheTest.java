@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.serviceregistry.node.api.message.InstanceProtoMapper;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.HealthFilter;
 import io.serviceregistry.node.api.operation.InstancePager.Page;
 import io.serviceregistry.node.api.operation.InstanceSelectionCriteria;

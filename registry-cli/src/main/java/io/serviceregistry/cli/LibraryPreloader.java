@@ -1,0 +1,56 @@
+package io.serviceregistry.cli;
+
+import io.grpc.LoadBalancerRegistry;
+import io.grpc.NameResolverRegistry;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.DefaultChannelId;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import java.util.Iterator;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** Initializes the libraries that a call to a node needs, on another thread, while picocli inspects the command. */
+final class LibraryPreloader {
+    /** gRPC's logger. A field, because a logger that is garbage-collected loses its level. */
+    private static @Nullable Logger grpcLogger;
+
+    private final CompletableFuture<Void> done =
+            CompletableFuture.runAsync(this::preload, task -> new Thread(task, "preloader").start());
+    private volatile boolean finishing;
+
+    private LibraryPreloader() {}
+
+    static LibraryPreloader start() {
+        return new LibraryPreloader();
+    }
+
+    /** Skips the remaining steps, and waits for the current one. Two threads that initialize the same library could deadlock. */
+    void finish() {
+        finishing = true;
+        done.join();
+    }
+
+    private void preload() {
+        grpcLogger = Logger.getLogger("io.grpc");
+        grpcLogger.setLevel(Level.OFF); // commands report failures themselves
+        Iterator<Runnable> steps = List.<Runnable>of(
+                        () -> ByteBufAllocator.DEFAULT.isDirectBufferPooled(),
+                        RegistrationServiceGrpc::getServiceDescriptor,
+                        DiscoveryServiceGrpc::getServiceDescriptor,
+                        AdminServiceGrpc::getServiceDescriptor,
+                        UUID::randomUUID,
+                        NameResolverRegistry::getDefaultRegistry,
+                        LoadBalancerRegistry::getDefaultRegistry,
+                        DefaultChannelId::newInstance)
+                .iterator();
+        while (!finishing && steps.hasNext()) {
+            steps.next().run();
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** The exception that carries an error reason from any package of the node to a client. */
+@NullMarked
+package io.serviceregistry.node.error;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,57 @@
+package io.serviceregistry.node.raft.workaround;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.testkit.ManualClock;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class CommitDelayTest {
+    private final ManualClock clock = new ManualClock();
+    private final CommitDelay delay = new CommitDelay(clock);
+
+    @Test
+    void theCommitOfALoneWriteIsNotDelayed() {
+        for (int index = 1; index <= 3; index++) {
+            send(index);
+            assertThat(delay.isActive()).isFalse();
+            clock.advance(Duration.ofMillis(50));
+        }
+    }
+
+    @Test
+    void aCommitWaitsForTheNextEntriesUntilItIsSentOrTheWritesPause() {
+        send(1);
+        send(2);
+        assertThat(delay.isActive()).isTrue();
+
+        delay.onCommitSent(2);
+        assertThat(delay.isActive()).isFalse();
+
+        send(3);
+        assertThat(delay.isActive()).isTrue();
+        clock.advance(Duration.ofMillis(20));
+        assertThat(delay.isActive()).isFalse();
+    }
+
+    @Test
+    void aReadEndsTheDelayUntilItsIndexIsSent() {
+        send(1);
+        send(2);
+        assertThat(delay.want(1)).isFalse();
+        assertThat(delay.isActive()).isTrue();
+
+        assertThat(delay.want(2)).isTrue();
+        assertThat(delay.isActive()).isFalse();
+
+        send(3);
+        assertThat(delay.isActive()).isTrue();
+    }
+
+    /** Sends an entry, together with the commit index of the previous one. */
+    private void send(long index) {
+        clock.advance(Duration.ofMillis(1));
+        delay.onCommitSent(index - 1);
+        delay.onEntriesSent(index);
+    }
+}
