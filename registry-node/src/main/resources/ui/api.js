@@ -23,8 +23,7 @@ export class ApiError extends Error {
     if (this.denied) {
       return `Access denied: ${this.message}`;
     }
-    const unknown = this.particulars.outcome === 'indeterminate' ? ' The change may have been applied: check before you retry.' : '';
-    return (this.reason ? `${this.reason}: ${this.message}` : this.message) + unknown;
+    return this.reason ? `${this.reason}: ${this.message}` : this.message;
   }
 }
 
@@ -65,7 +64,7 @@ export async function send(origin, path, {method = 'GET', body, signal} = {}) {
       referrerPolicy: 'no-referrer',
     });
   } catch {
-    throw new ApiError(`${host(origin)} is unreachable`, {unreachable: true});
+    throw unreachable(origin);
   }
   if (!response.ok) {
     throw await readError(origin, response);
@@ -81,10 +80,14 @@ export async function get(origin, path, timeoutMillis = 5_000) {
   return token() === sent ? result : get(origin, path, timeoutMillis);
 }
 
-/** Sends a write to the origin of the page, and returns the JSON response. */
+/** Sends a write or its dry run once, to the origin of the page, and returns the JSON response. write.js adds the retries. */
 export async function write(method, path, body) {
   const response = await send(ORIGIN, path, {method, body, signal: AbortSignal.timeout(15_000)});
-  return response.json();
+  return response.json().catch(() => Promise.reject(unreachable(ORIGIN)));
+}
+
+function unreachable(origin) {
+  return new ApiError(`${host(origin)} is unreachable`, {unreachable: true});
 }
 
 export function host(origin) {

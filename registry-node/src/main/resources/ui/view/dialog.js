@@ -6,7 +6,10 @@ import {findBlankCriterion} from '../groups.js';
 import {refresh} from '../polling.js';
 import {currentWith} from '../route.js';
 import {changed, originOf, state} from '../state.js';
+import {writeOnce} from '../write.js';
+import {conflictView} from './conflict.js';
 import {effectView, isEffectAccepted, needsConfirmation, updateEffect} from './effect.js';
+import {inWords} from './form-errors.js';
 import {HOLD_FORMS} from './hold-forms.js';
 import {LOCK_FORMS} from './lock-forms.js';
 import {OVERRIDE_FORMS} from './override-forms.js';
@@ -14,14 +17,18 @@ import {TOKEN_FORMS} from './token-forms.js';
 import {WEIGHT_FORMS} from './weight-forms.js';
 
 /**
- * The forms by name. A form has the texts `title`, `text` and `action`, and the functions `subject`, `fields` (optional), `submit` and
+ * The forms by name. A form has the texts `title`, `text` and `action`, and the functions `subject`, `fields` (optional) and
  * `success`, which receive its values. All values are strings, so that they fit into a URL. A form that does not change the catalog also
  * has the function `revision`, which returns the revision to report from the response, or null.
+ *
+ * `save(write, values)` sends the change with `write(method, path, body)`, which adds a request id and resolves a lost response. The change
+ * must be conditional on what the form has shown. If the node rejects it, `findConflict(values, error)` returns the conflict (see
+ * conflict.js), or null if the error has another cause. The optional `inputOf` helps to explain an invalid field (see form-errors.js).
  *
  * The optional `onInput` receives the values and the name of the field that has changed, and may adjust the other values.
  *
  * A form that moves traffic has a `dryRun`: its `request` converts the values, or returns null while they are incomplete, and its `send`
- * returns the effect (see effect.js). `submit` is then also told whether the user has confirmed an outage, and `remedy` may offer a way around it.
+ * returns the effect (see effect.js). A third argument tells `save` whether the user has confirmed an outage, and `remedy` may offer a way around it.
  */
 const FORMS = {...OVERRIDE_FORMS, ...HOLD_FORMS, ...WEIGHT_FORMS, ...TOKEN_FORMS, ...LOCK_FORMS};
 
@@ -29,9 +36,11 @@ const TOAST_MILLIS = 8_000;
 
 let lastId = 0;
 let shownId = 0;
+/** The last dialog that has asked the user whether to retry a write. Closing it means no. */
+let undecided = null;
 
 export function openDialog(name, values) {
-  state.dialog = {name, form: FORMS[name], values, id: ++lastId, error: null, busy: false};
+  state.dialog = {name, form: FORMS[name], values, id: ++lastId, edition: 0, error: null, conflict: null, unresolved: null, busy: false};
   state.toast = '';
   changed();
 }
@@ -74,9 +83,11 @@ export function dialogView(mayShow) {
 }
 
 function formView(dialog) {
-  const {form, values, error, busy} = dialog;
+  const {form, values, conflict, unresolved, busy} = dialog;
+  const error = unresolved?.error ?? dialog.error;
   updateEffect(dialog);
   const subject = form.subject(values);
+  const fields = form.fields?.(values);
   return el.form({
     key: dialog.id,
     onInput: event => {
@@ -87,8 +98,12 @@ function formView(dialog) {
     },
     onSubmit: event => {
       event.preventDefault();
-      Object.assign(values, readForm(event.target));
-      submit(dialog);
+      if (unresolved) {
+        unresolved.decide(true);
+      } else {
+        Object.assign(values, readForm(event.target));
+        submit(dialog);
+      }
     },
   },
   el.h2({id: 'dialog-title'}, form.title),
@@ -97,13 +112,29 @@ function formView(dialog) {
           subject === null ? null : el.p({class: 'mono subject'}, subject),
           el.p({class: 'dim'}, form.text),
           error ? null : unavailableNotice(dialog),
-          form.fields?.(values)),
+          conflict && conflictView(conflict, () => continueAfterConflict(dialog)),
+          fields && el.div({key: dialog.edition, class: 'stack', inert: unresolved !== null}, fields)),
       effectView(dialog)),
-  error ? el.p({class: 'notice bad', role: 'alert'}, error.text, error.unreachable ? ['.', linkToOtherNode(dialog)] : null) : null,
+  error ? el.p({class: 'notice bad', role: 'alert'}, errorText(dialog, error), error.unreachable ? linkToOtherNode(dialog) : null) : null,
   el.p({class: 'buttons'},
-      el.button({type: 'button', onClick: close}, 'Cancel'),
-      el.button({type: 'submit', class: dialog.preview.confirmed ? 'primary danger' : 'primary', disabled: busy || needsConfirmation(dialog)},
-          busy ? 'Saving…' : form.action)));
+      el.button({type: 'button', onClick: close}, unresolved ? 'Close' : 'Cancel'),
+      el.button({type: 'submit', class: dialog.preview.confirmed ? 'primary danger' : 'primary', disabled: !unresolved && !maySubmit(dialog)},
+          unresolved ? 'Retry' : busy ? 'Saving…' : form.action)));
+}
+
+function maySubmit(dialog) {
+  return !dialog.busy && dialog.conflict === null && !needsConfirmation(dialog);
+}
+
+function errorText({form, unresolved}, error) {
+  return [error.indeterminate && 'The change may have been applied.', inWords(error, form), unresolved && 'A retry does not apply it twice.'].filter(Boolean).join(' ');
+}
+
+/** Makes the current state the basis of the form. A new edition renders the fields again, because their values may have changed. */
+function continueAfterConflict(dialog) {
+  Object.assign(dialog.values, dialog.conflict.values);
+  Object.assign(dialog, {conflict: null, preview: null, edition: dialog.edition + 1});
+  changed();
 }
 
 /** Returns a notice if the node that served this page is known to be unreachable or not ready, and otherwise null. */
@@ -124,6 +155,9 @@ function linkToOtherNode({name, values}) {
 
 /** Opens or closes the dialog element to match the state. While `mayShow` is false, an open dialog is hidden but keeps its values. */
 export function syncDialog(mayShow) {
+  if (undecided !== state.dialog) {
+    undecided?.unresolved?.decide(false);
+  }
   const element = document.getElementById('dialog');
   const shouldShow = mayShow && state.dialog !== null;
   if (shouldShow && !element.open) {
@@ -144,7 +178,9 @@ async function submit(dialog) {
     if (!await isEffectAccepted(dialog) || state.dialog !== dialog) {
       throw new ApiError('Nothing was changed. Review the current effect first.');
     }
-    const response = await dialog.form.submit(values, dialog.preview.confirmed);
+    const write = (method, path, body) => writeOnce(method, path, body, error => askToRetry(dialog, error));
+    const {form, preview: {confirmed}} = dialog;
+    const response = await (form.save ? form.save(write, values, confirmed) : form.submit(values, confirmed));
     state.writtenRevision = Number(response.header.revision);
     const revision = dialog.form.revision ? dialog.form.revision(response) : response.header.revision;
     showBriefly(`${dialog.form.success(values, response)}${revision === null ? '' : ` (revision ${revision})`}.`);
@@ -153,15 +189,38 @@ async function submit(dialog) {
     }
     refresh();
   } catch (error) {
-    Object.assign(dialog, {error: error instanceof ApiError ? error : new ApiError(String(error)), busy: false});
-    if (error.reason === 'LAST_HEALTHY_INSTANCE') {
-      dialog.preview = null;
-    }
-    if (state.dialog !== dialog) {
-      state.toast = `The change failed: ${dialog.error.text}`;
-    }
+    await showFailure(dialog, values, error instanceof ApiError ? error : new ApiError(String(error)));
   }
   changed();
+}
+
+/** Returns whether the user wants to repeat a write whose outcome is unknown. */
+async function askToRetry(dialog, error) {
+  if (state.dialog !== dialog) {
+    return false;
+  }
+  const {promise, resolve: decide} = Promise.withResolvers();
+  dialog.unresolved = {error, decide};
+  undecided = dialog;
+  changed();
+  const retry = await promise;
+  dialog.unresolved = null;
+  changed();
+  return retry;
+}
+
+async function showFailure(dialog, values, error) {
+  const {form} = dialog;
+  if (state.dialog !== dialog) {
+    state.toast = `${form.title}: ${error.indeterminate ? 'the change may have been applied' : 'the change failed'}. ${inWords(error)}`;
+    return;
+  }
+  // If the current state cannot be read, the rejection itself is shown.
+  const conflict = error.reason && !error.indeterminate ? await Promise.resolve(form.findConflict?.(values, error)).catch(() => null) ?? null : null;
+  Object.assign(dialog, {conflict, error: conflict ? null : error, busy: false});
+  if (error.reason === 'LAST_HEALTHY_INSTANCE') {
+    dialog.preview = null;
+  }
 }
 
 function showBriefly(text) {
