@@ -28,7 +28,8 @@ import {WEIGHT_FORMS} from './weight-forms.js';
  * The optional `onInput` receives the values and the name of the field that has changed, and may adjust the other values.
  *
  * A form that moves traffic has a `dryRun`: its `request` converts the values, or returns null while they are incomplete, and its `send`
- * returns the effect (see effect.js). A third argument tells `save` whether the user has confirmed an outage, and `remedy` may offer a way around it.
+ * returns the effect (see effect.js). A third argument gives `save` the preview: its `effect`, and whether the user has `confirmed` an outage.
+ * The optional `remedy` may offer a way around the outage.
  */
 const FORMS = {...OVERRIDE_FORMS, ...HOLD_FORMS, ...WEIGHT_FORMS, ...TOKEN_FORMS, ...LOCK_FORMS};
 
@@ -179,8 +180,8 @@ async function submit(dialog) {
       throw new ApiError('Nothing was changed. Review the current effect first.');
     }
     const write = (method, path, body) => writeOnce(method, path, body, error => askToRetry(dialog, error));
-    const {form, preview: {confirmed}} = dialog;
-    const response = await (form.save ? form.save(write, values, confirmed) : form.submit(values, confirmed));
+    const {form, preview} = dialog;
+    const response = await (form.save ? form.save(write, values, preview) : form.submit(values, preview.confirmed));
     state.writtenRevision = Number(response.header.revision);
     const revision = dialog.form.revision ? dialog.form.revision(response) : response.header.revision;
     showBriefly(`${dialog.form.success(values, response)}${revision === null ? '' : ` (revision ${revision})`}.`);
