@@ -27,7 +27,7 @@ final class HelpExamples {
         cluster up
         # Start them with TLS and access control.
         cluster up --secure
-        # Also serve keys, DNS, xDS, and the Consul and Eureka APIs.
+        # Also serve DNS, xDS, and the Consul and Eureka APIs.
         cluster up --all-apis
         # Prepare a secure cluster on three machines.
         cluster init prod n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3
@@ -251,6 +251,7 @@ final class HelpExamples {
         version
         completion
         help cluster up
+        help --all
         """.lines().toList();
 
     private HelpExamples() {}

@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.command;
 
 import java.util.List;
+import java.util.Set;
 
 /** The tasks by which {@code registryctl --help} and the manual group the top-level commands. Each command belongs to exactly one. */
 enum HelpTopic {
@@ -24,6 +25,30 @@ enum HelpTopic {
             "transfer-leadership",
             "chaos"),
     PROGRAM("Get help", "help", "version", "completion");
+
+    /** The commands of daily work, which {@code registryctl --help} lists. {@code help --all} adds the others. */
+    static final Set<String> COMMON_COMMANDS = Set.of(
+            "services",
+            "discover",
+            "instance",
+            "watch",
+            "register",
+            "deregister",
+            "drain",
+            "undrain",
+            "weight",
+            "history",
+            "losses",
+            "consumers",
+            "agent",
+            "template",
+            "apply",
+            "lock",
+            "kv",
+            "login",
+            "token",
+            "cluster",
+            "backup");
 
     private final String title;
 

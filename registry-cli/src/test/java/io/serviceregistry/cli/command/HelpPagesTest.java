@@ -6,6 +6,8 @@ import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.testkit.ManualClock;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +24,9 @@ class HelpPagesTest {
     /** Matches a word in single quotes, or one without quotes. */
     private static final Pattern SHELL_WORD = Pattern.compile("'([^']*)'|\\S+");
 
-    private final CommandLine program = RegistryCtl.commandLine(new ProcessContext(
-            Map.of(), null, "registryctl", Path.of("/"), new RecordingTerminal().terminal(), new ManualClock()));
+    private static final Pattern COMMAND_ROW = Pattern.compile("(?m)^  ([a-z-]+)  ");
+
+    private final CommandLine program = RegistryCtl.commandLine(context());
 
     @Test
     void everyCommandBelongsToExactlyOneTopic() {
@@ -33,7 +36,7 @@ class HelpPagesTest {
     }
 
     @Test
-    void theMainHelpListsTheCommandsByTaskAboveTheGlobalOptions() {
+    void theMainHelpListsTheCommonCommandsByTaskAboveTheGlobalOptions() {
         String page = program.getUsageMessage();
 
         assertThat(page)
@@ -44,11 +47,17 @@ class HelpPagesTest {
                         "\nGlobal options:\n",
                         "--address",
                         "\nExit codes:\n");
-        String aboveOptions = page.substring(0, page.indexOf("Global options:"));
-        assertThat(program.getSubcommands().keySet()).allSatisfy(name -> {
-            assertThat(aboveOptions).contains("\n  " + name + "  ");
-            assertThat(page).containsOnlyOnce("\n  " + name + "  ");
-        });
+        assertThat(listedCommands(page.substring(page.indexOf("Usage:"), page.indexOf("Global options:"))))
+                .containsExactlyInAnyOrderElementsOf(HelpTopic.COMMON_COMMANDS)
+                .hasSizeLessThan(25);
+        assertThat(page).contains("'registryctl help --all'").doesNotContain("Get help:");
+    }
+
+    @Test
+    void helpAllListsEveryCommandOnce() {
+        assertThat(listedCommands(printedBy("help", "--all")))
+                .containsExactlyInAnyOrderElementsOf(program.getSubcommands().keySet());
+        assertThat(printedBy("help", "--all", "cluster")).isEqualTo(printedBy("help", "cluster"));
     }
 
     @Test
@@ -101,6 +110,22 @@ class HelpPagesTest {
     @Test
     void theHelpOfChaosBeginsWithATestOfAnApplication() {
         assertThat(examples(program.getSubcommands().get("chaos")).get(0)).contains("--services", "--probe");
+    }
+
+    private static String printedBy(String... args) {
+        CommandLine line = RegistryCtl.commandLine(context(), args);
+        StringWriter out = new StringWriter();
+        assertThat(line.setOut(new PrintWriter(out)).execute(args)).isZero();
+        return out.toString();
+    }
+
+    private static ProcessContext context() {
+        return new ProcessContext(
+                Map.of(), null, "registryctl", Path.of("/"), new RecordingTerminal().terminal(), new ManualClock());
+    }
+
+    private static List<String> listedCommands(String page) {
+        return COMMAND_ROW.matcher(page).results().map(row -> row.group(1)).toList();
     }
 
     /** Returns the commands in the section "Examples" of a page, without comments and with continued lines joined. */

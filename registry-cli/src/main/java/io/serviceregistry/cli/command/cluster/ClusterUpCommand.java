@@ -97,9 +97,8 @@ public final class ClusterUpCommand extends CliCommand {
     @Option(
             names = "--all-apis",
             negatable = true,
-            description =
-                    "Also serve the key-value store and xDS, and DNS, the Consul API and the Eureka API, on one port per node starting at"
-                            + " 8601, 8501 and 8761. Default: the current setting, or off for a new cluster.")
+            description = "Also serve xDS, and DNS, the Consul API and the Eureka API, on one port per node starting at"
+                    + " 8601, 8501 and 8761. Default: the current setting, or off for a new cluster.")
     private @Nullable Boolean allApis;
 
     @Mixin
