@@ -1,4 +1,4 @@
-# Reference for the definition files of `registryctl agent --config FILE_OR_FOLDER`. See docs/guides/checks.md for an introduction.
+# Reference for the definition files of `registryctl agent --config FILE_OR_DIR`. See docs/guides/checks.md for an introduction.
 #
 # In a folder, the agent reads *.yaml, *.yml and *.json, except hidden files and subfolders. It polls for changes every
 # second. If a file has an error, its last valid version stays in effect. The same applies to an empty file, which may be

@@ -62,7 +62,7 @@ class BackupDownloadIntegrationTest {
         try (RegistryClient client = client(Duration.ofMillis(300))) {
             assertThatThrownBy(() -> AdminCalls.of(client).backup(file, ReadOptions.local(), BackupProgress.NONE))
                     .isInstanceOf(UnavailableException.class)
-                    .hasMessageEndingWith("no answer within 300 ms");
+                    .hasMessageEndingWith("no response within 300 ms");
         }
     }
 

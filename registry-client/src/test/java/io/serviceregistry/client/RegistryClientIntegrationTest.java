@@ -203,7 +203,7 @@ class RegistryClientIntegrationTest {
             RegistryClient client = connected(clientWithin(Duration.ofSeconds(3), node.address()));
             assertThatThrownBy(() -> client.register(spec))
                     .isInstanceOf(IndeterminateException.class)
-                    .hasMessageContaining("no answer within ");
+                    .hasMessageContaining("no response within ");
         }
 
         @Test

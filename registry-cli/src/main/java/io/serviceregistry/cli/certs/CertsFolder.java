@@ -95,7 +95,7 @@ public record CertsFolder(Path root) {
                             .flatMap(id -> Stream.of(rootsOf(id), certificateOf(id), keyOf(id)))
                             .anyMatch(Files::exists)) {
                 throw new CertsException(
-                        root + " already has a CA or its files: use 'certs renew', 'certs add' or another folder");
+                        root + " already has a CA or its files: use 'certs renew', 'certs add' or another directory");
             }
             CertifiedKey ca = CertificateIssuer.authority(now);
             byte[] roots = PemCodec.of(ca.certificate());
@@ -183,7 +183,7 @@ public record CertsFolder(Path root) {
                     PemCodec.certificates(certificateOf(nodeId)).get(0));
             if (!found.names().nodeId().equals(nodeId)) {
                 throw new CertsException(certificateOf(nodeId) + " belongs to node "
-                        + found.names().nodeId() + " (expected: " + nodeId + ", the name of its folder)");
+                        + found.names().nodeId() + " (expected: " + nodeId + ", the name of its directory)");
             }
             return found;
         } catch (IOException | CertificateException e) {
@@ -275,7 +275,7 @@ public record CertsFolder(Path root) {
             return new CertsException(e.getMessage() + ": permission denied", e);
         }
         if (e instanceof FileAlreadyExistsException) {
-            return new CertsException(e.getMessage() + " is not a folder", e);
+            return new CertsException(e.getMessage() + " is not a directory", e);
         }
         return new CertsException(root + ": " + e.getMessage(), e);
     }

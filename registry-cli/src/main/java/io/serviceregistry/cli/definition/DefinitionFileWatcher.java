@@ -139,7 +139,7 @@ public final class DefinitionFileWatcher {
 
     private static Content unreadable(Exception cause) {
         if (cause instanceof NoSuchFileException) {
-            return new Content("", "no such file or folder");
+            return new Content("", "no such file or directory");
         }
         return new Content(
                 "",

@@ -126,7 +126,7 @@ public record CliErrorReport(CliExitCode exitCode, String reason, String message
         if (line.contains("requires TLS") && failure.reason() != ErrorReason.REMOTE_CHECK_FAILED) {
             return line + "; provide the CA file with --ca or REGISTRY_CA";
         }
-        return line.contains("no answer within ") ? line + "; --timeout sets how long to wait" : line;
+        return line.contains("no response within ") ? line + "; --timeout sets how long to wait" : line;
     }
 
     /** Returns the first line of the message, followed by the root cause if that is an I/O error. */

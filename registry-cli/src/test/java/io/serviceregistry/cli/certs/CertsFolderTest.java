@@ -98,7 +98,7 @@ class CertsFolderTest {
         X509Certificate before = verified();
         Files.createFile(certs.root().resolve("n2"));
         assertThatThrownBy(() -> certs.issue(List.of(N1, new NodeSubjectAltNames("c", "n2", List.of("h"))), NOW))
-                .hasMessageContaining("is not a folder");
+                .hasMessageContaining("is not a directory");
         assertThat(verified()).isEqualTo(before);
         assertThat(certs.root().resolve("n1")).isDirectoryNotContaining("glob:**.unfinished");
     }

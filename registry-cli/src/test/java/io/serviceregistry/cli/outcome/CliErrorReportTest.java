@@ -70,12 +70,12 @@ class CliErrorReportTest {
     @Test
     void timeoutSuggestsTheTimeoutOption() {
         RegistryException timeout = new RegistryException(
-                "Status at localhost:1: no answer within 10 s",
+                "Status at localhost:1: no response within 10 s",
                 new ErrorDetails(ErrorReason.UNREACHABLE, Outcome.NOT_APPLIED, true, Map.of()),
                 null);
         assertThat(CliErrorReport.of(timeout).line())
                 .isEqualTo(
-                        "registryctl: Status at localhost:1: no answer within 10 s; --timeout sets how long to wait");
+                        "registryctl: Status at localhost:1: no response within 10 s; --timeout sets how long to wait");
     }
 
     @Test

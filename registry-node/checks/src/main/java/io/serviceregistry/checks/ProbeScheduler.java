@@ -150,7 +150,7 @@ final class ProbeScheduler implements Executor {
     }
 
     private static ProbeResult resultAtTimeout(Future<?> probe, Duration timeout) {
-        String timedOut = "no answer within " + timeout.toMillis() + " ms";
+        String timedOut = "no response within " + timeout.toMillis() + " ms";
         if (!(probe instanceof ProbeFuture pending)) {
             return ProbeResult.critical(timedOut);
         }

@@ -100,7 +100,7 @@ class PeriodicHealthCheckTest {
     void aProbeThatHangsIsCancelledAndCritical() {
         start(this::hang, ProbeStatus.CRITICAL);
         advance(TIMEOUT);
-        assertThat(reported).containsExactly(ProbeResult.critical("no answer within 2000 ms"));
+        assertThat(reported).containsExactly(ProbeResult.critical("no response within 2000 ms"));
         assertThat(hanging.get(0)).isCancelled();
     }
 
@@ -143,7 +143,7 @@ class PeriodicHealthCheckTest {
         start(() -> probe, ProbeStatus.CRITICAL);
         probe.setProgress("started");
         advance(TIMEOUT);
-        assertThat(reported).containsExactly(ProbeResult.critical("no answer within 2000 ms; so far: started"));
+        assertThat(reported).containsExactly(ProbeResult.critical("no response within 2000 ms; so far: started"));
     }
 
     @Test

@@ -25,7 +25,7 @@ public final class AgentCommand extends CliCommand {
 
     @Option(
             names = "--config",
-            paramLabel = "FILE_OR_FOLDER",
+            paramLabel = "FILE_OR_DIR",
             description = "Service and health check definitions. Reloaded when they change.")
     @Nullable
     Path config;

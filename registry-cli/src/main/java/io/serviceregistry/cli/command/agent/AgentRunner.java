@@ -259,10 +259,10 @@ final class AgentRunner {
         require(
                 config != null || port != null || options.dockerSocket != null || consul,
                 "specify --config, --api-port, --docker-socket or --consul");
-        require(config == null || !config.toString().isEmpty(), "--config is empty (expected: a file or folder)");
+        require(config == null || !config.toString().isEmpty(), "--config is empty (expected: a file or directory)");
         require(
                 config == null || Files.isRegularFile(config) || Files.isDirectory(config),
-                "--config " + config + ": no such file or folder");
+                "--config " + config + ": no such file or directory");
         require(port == null || (port >= 0 && port <= 65_535), "--api-port " + port + " (expected: 0 to 65535)");
         require(port != null || options.apiTokenFile == null, "--api-token-file needs --api-port");
         require(
@@ -280,7 +280,7 @@ final class AgentRunner {
                 options.stateFile == null
                         || options.validate
                         || (stateFolder != null && Files.isDirectory(stateFolder) && Files.isWritable(stateFolder)),
-                "--state-file " + options.stateFile + " (expected: a file in a writable folder)");
+                "--state-file " + options.stateFile + " (expected: a file in a writable directory)");
         require(options.drain.compareTo(MAX_DRAIN) <= 0, "--drain is too long (expected: at most 1h)");
     }
 

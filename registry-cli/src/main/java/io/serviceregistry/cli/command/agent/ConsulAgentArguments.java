@@ -18,7 +18,7 @@ final class ConsulAgentArguments {
 
     @Option(
             names = "--consul-config",
-            paramLabel = "FILE_OR_FOLDER",
+            paramLabel = "FILE_OR_DIR",
             description =
                     "Consul configuration in HCL or JSON, such as /etc/consul.d. May be repeated. Reloaded on SIGHUP.")
     List<Path> config = new ArrayList<>();
@@ -62,9 +62,9 @@ final class ConsulAgentArguments {
 
     @Option(
             names = "--consul-data-dir",
-            paramLabel = "FOLDER",
+            paramLabel = "DIR",
             description =
-                    "Folder for the registrations made through the Consul API. Default: systemd's state directory, or"
+                    "Directory for the registrations made through the Consul API. Default: systemd's state directory, or"
                             + " ~/.local/state/service-registry.")
     @Nullable
     Path dataDirectory;

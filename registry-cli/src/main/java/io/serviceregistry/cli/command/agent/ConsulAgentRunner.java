@@ -64,7 +64,7 @@ final class ConsulAgentRunner {
                 "--consul-servers (expected: HOST:PORT, separated by commas)");
         require(
                 arguments.config.stream().noneMatch(path -> path.toString().isEmpty()),
-                "--consul-config is empty (expected: a file or folder)");
+                "--consul-config is empty (expected: a file or directory)");
         options = new ConsulAgentOptions(
                 arguments.config,
                 arguments.node,

@@ -57,7 +57,7 @@ final class TemplateArguments {
         }
         Path folder = file.getParent();
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) || folder == null || !Files.isDirectory(folder)) {
-            throw usageError(name, "a plain file, in a folder that exists");
+            throw usageError(name, "a plain file, in a directory that exists");
         }
         return folder.toRealPath().resolve(file.getFileName());
     }

@@ -81,7 +81,7 @@ public final class ExportCliCommand extends CliCommand {
 
     @Option(
             names = "--from-consul-data-dir",
-            paramLabel = "FOLDER",
+            paramLabel = "DIR",
             description = "The data_dir of a Consul agent, which has the full definitions of the checks that were"
                     + " registered through its API. Repeatable.")
     private List<Path> consulDataDirectories = new ArrayList<>();

@@ -34,7 +34,7 @@ public final class NodeCertificateArguments {
 
     public CertsFolder folder() {
         if (dir.toString().matches("[^/]+=[^/]+")) {
-            throw new IllegalArgumentException("DIR: '" + dir + "' (expected: a folder, before the nodes)");
+            throw new IllegalArgumentException("DIR: '" + dir + "' (expected: a directory, before the nodes)");
         }
         return new CertsFolder(dir);
     }

@@ -44,8 +44,8 @@ public final class NodeStatusFormatter {
                 Object[] row = new Object[COLUMNS.length];
                 Arrays.fill(row, "-");
                 row[0] = address;
-                row[READY_COLUMN] =
-                        new Cell(denied.contains(address) ? "refuses this caller" : "no answer", TerminalColorRole.BAD);
+                row[READY_COLUMN] = new Cell(
+                        denied.contains(address) ? "rejects this caller" : "no response", TerminalColorRole.BAD);
                 table.row(row);
                 continue;
             }

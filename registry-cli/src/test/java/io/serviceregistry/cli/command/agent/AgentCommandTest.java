@@ -23,10 +23,10 @@ class AgentCommandTest {
         --validate --config ~ -o json | 2 | {"instances":1,"mistakes":["
         --validate --config ~/ping.def | 0 | ping.def:2: check command: exit code 1 is a warning, and the instance still gets calls
         --validate --config ~/strict.def -o json | 0 | "warnings":[]
-        --config ~/absent | 2 | no such file or folder
+        --config ~/absent | 2 | no such file or directory
         --validate | 2 | needs --config
         --drain 1s | 2 | specify --config
-        --api-port 0 --state-file ~/absent/state | 2 | a writable folder
+        --api-port 0 --state-file ~/absent/state | 2 | a writable directory
         --validate --consul-config ~/web.hcl --enable-local-script-checks --consul-node a | 0 | Consul node a; services: 1, checks: 1
         --validate --consul-config ~/web.hcl | 2 | script checks are disabled
         --validate --consul-node a --consul-config ~/dns.hcl | 2 | dns.hcl:2: ignoring ports.dns changes behavior: the agent answers no DNS
@@ -38,7 +38,7 @@ class AgentCommandTest {
         --validate --config ~/good.yaml --api-port 0 --token-file ~/token | 2 | --api-port needs --api-token-file
         --validate --config ~/good.yaml --api-port 0 --token-file ~/token --api-token-file ~/token | 0 | errors: 0
         --validate --config ~/good.yaml --api-port 0 | 0 | errors: 0
-        --consul-config ~/absent | 2 | no such file or folder
+        --consul-config ~/absent | 2 | no such file or directory
         --consul-node a/b | 2 | node name 'a/b'
         --consul-servers n1 | 2 | HOST:PORT
         --api-port 0 --enable-script-checks | 2 | need --consul

@@ -37,7 +37,7 @@ public final class TransportErrorFormatter {
     public static String timeout(long nanos) {
         double seconds = Math.round(nanos / 1e8) / 10.0;
         String waited = seconds == Math.rint(seconds) ? Long.toString((long) seconds) : Double.toString(seconds);
-        return "no answer within " + (seconds < 1 ? Duration.ofNanos(nanos).toMillis() + " ms" : waited + " s");
+        return "no response within " + (seconds < 1 ? Duration.ofNanos(nanos).toMillis() + " ms" : waited + " s");
     }
 
     /** Returns the innermost IOException in the chain of causes, or null if there is none. */

@@ -293,7 +293,7 @@ class CallExecutorTest {
         void timeoutMessageReportsTheDurationOfTheWholeCall() {
             allNodes(request -> new Reply.NoResponse());
             assertThat(failureOf(discover(), DEADLINE))
-                    .hasMessageMatching("Discover, last attempt at [abc]:1: no answer within 10 s");
+                    .hasMessageMatching("Discover, last attempt at [abc]:1: no response within 10 s");
         }
 
         @Test

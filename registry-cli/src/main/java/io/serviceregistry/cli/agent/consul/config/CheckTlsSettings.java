@@ -107,7 +107,7 @@ public final class CheckTlsSettings {
             }
             return found;
         } catch (IOException e) {
-            throw new IllegalArgumentException("ca_path: " + folder + " is not a readable folder", e);
+            throw new IllegalArgumentException("ca_path: " + folder + " is not a readable directory", e);
         }
     }
 }

@@ -197,7 +197,7 @@ public final class ConsulAgentConfig {
         String reason =
                 cause instanceof AccessDeniedException ? "permission denied" : String.valueOf(cause.getMessage());
         return new DefinitionException(
-                path.toString(), cause instanceof NoSuchFileException ? "no such file or folder" : reason);
+                path.toString(), cause instanceof NoSuchFileException ? "no such file or directory" : reason);
     }
 
     private void add(Path file, String text) {

@@ -59,7 +59,7 @@ class CheckTlsSettingsTest {
         cert_file = '~/a/node.pem', key_file = '~/b/node.key' | does not match the certificate
         ca_file = '~/missing'                                 | does not exist
         ca_file = '~/a/node.key'                              | contains a private key
-        ca_path = '~/ca.pem'                                  | is not a readable folder
+        ca_path = '~/ca.pem'                                  | is not a readable directory
         """)
     void anUnusableFileIsAnError(String settings, String message) {
         assertThatThrownBy(() -> parse(ENABLED + settings))
