@@ -37,7 +37,7 @@ node:
   # the failure, and prefers a node in another zone.
   zone: ""
   # The `host:port` of the HTTP API on a load balancer that uses only ready nodes, such as a Kubernetes Service. If set,
-  # a node without a leader keeps its clients (docs/guides/http.md#behind-a-proxy) while that address rejects new ones.
+  # a node without a leader keeps its clients (docs/operations/load-balancer.md) while that address rejects new ones.
   balancer-address: ""
   # A replica (docs/operations/replicas.md) serves clients, but does not vote.
   role: voter  # voter or replica
@@ -130,7 +130,7 @@ requests:
   max-remembered: 1000000  # 1000 to 100000000
 
 # Self-preservation. These settings are cluster-wide. They set the thresholds of self-preservation
-# (docs/concepts/overview.md#self-preservation), which keeps instances in responses after a mass expiry (*storm*).
+# (docs/concepts/self-preservation.md), which keeps instances in responses after a mass expiry (*storm*).
 storm:
   # During a mass expiry, a service enters self-preservation if it loses more than this percentage of its instances. 100
   # disables the feature.
@@ -263,9 +263,9 @@ auth:
   # balancer must set or append the header in every request.
   trusted-proxies: ""
   # IP addresses or CIDR blocks of TCP load balancers that send a PROXY protocol header
-  # (docs/guides/http.md#the-callers-address), version 1 or 2, to the client ports. The header identifies the caller for
-  # Consul node names, connection and rate limits, consumers and the audit log. Each listed load balancer must send it
-  # on every connection that it forwards. A header from another address is rejected.
+  # (docs/operations/load-balancer.md#the-callers-address), version 1 or 2, to the client ports. The header identifies
+  # the caller for Consul node names, connection and rate limits, consumers and the audit log. Each listed load balancer
+  # must send it on every connection that it forwards. A header from another address is rejected.
   proxy-protocol-sources: ""
   # The required `iss` claim of JWTs, such as the URL of an OIDC provider.
   jwt-issuer: ""

@@ -101,7 +101,7 @@ INTENDED = [
     Intended(
         "External nodes",
         "Have an `ID` and `TaggedAddresses` only if they were registered with them.",
-        "Get the [defaults](#consul-nodes) of every other node.",
+        "Get the [defaults](../reference/consul-api.md#consul-nodes) of every other node.",
         lambda at: at.node.endswith("-ext") and at.is_at("ID|TaggedAddresses") and is_empty(at.real),
     ),
     Intended(
@@ -125,7 +125,7 @@ INTENDED = [
     Intended(
         "A host without an agent or a service",
         "Is in the catalog, because it has an agent.",
-        "Is [not listed](#consul-nodes), but finds its own node.",
+        "Is [not listed](../reference/consul-api.md#consul-nodes), but finds its own node.",
         lambda at: at.during == "the start"
         and at.asks("catalog/nodes|health/state")
         and at.node in ("direct", "shared"),

@@ -11,7 +11,7 @@ from comparison.differences import Intended
 
 DOCS = Path(__file__).resolve().parents[4] / "docs"
 LISTS = {
-    "reference/consul-api.md": ("Consul", consul_intended.INTENDED),
+    "internals/consul-api.md": ("Consul", consul_intended.INTENDED),
     "guides/dns.md": ("Consul", dns_intended.INTENDED),
     "reference/eureka-api.md": ("Eureka", eureka_intended.INTENDED),
 }

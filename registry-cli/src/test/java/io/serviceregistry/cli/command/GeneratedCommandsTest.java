@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.command;
 
+import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.common.InstallationPaths;
 import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.outcome.CliExitCode;
@@ -23,10 +24,6 @@ import picocli.CommandLine.Model.CommandSpec;
 class GeneratedCommandsTest {
     private static final String PAGE = "docs/reference/cli.md";
 
-    /** The commands whose options the page lists. The options of the others are only in their help. */
-    private static final Set<String> WITH_OPTIONS =
-            Set.of("registryctl", "kubernetes", "xds bootstrap", "federation invite", "federation connect");
-
     @Test
     void theReferenceListsTheDeclaredCommandsAndOptions() {
         Path here = Path.of("");
@@ -34,7 +31,7 @@ class GeneratedCommandsTest {
         var paths = new InstallationPaths(here, here);
         var context = new ProcessContext(Map.of(), paths, "registryctl", here, terminal, new ManualClock());
         CommandSpec program = RegistryCtl.commandLine(context).getCommandSpec();
-        checkOptions(program);
+        checkGlobalOptions(program);
         var sections = new StringJoiner("\n\n");
         for (HelpTopic topic : HelpTopic.values()) {
             var commands = new ReferenceTable("Command", "Purpose");
@@ -70,10 +67,9 @@ class GeneratedCommandsTest {
     }
 
     private static void add(CommandSpec command, ReferenceTable commands) {
-        if (command.subcommands().isEmpty()) {
+        if (!(command.userObject() instanceof CommandGroup)) {
             commands.row("`" + nameOf(command) + "`", command.usageMessage().description()[0]);
         }
-        checkOptions(command);
         command.subcommands().values().stream().distinct().forEach(child -> add(child.getCommandSpec(), commands));
     }
 
@@ -81,17 +77,14 @@ class GeneratedCommandsTest {
         return command.qualifiedName().replace("registryctl ", "");
     }
 
-    private static void checkOptions(CommandSpec command) {
-        String name = nameOf(command);
-        if (WITH_OPTIONS.contains(name)) {
-            var options = new ReferenceTable("Option", "Description");
-            for (var option : SubcommandHelp.withoutGlobal(command.options())) {
-                String value = option.arity().max() == 0 ? "" : " " + option.paramLabel();
-                String list = option.splitRegex().isEmpty() ? "" : ",...";
-                String description = String.join(" ", option.description()) + (option.required() ? " Required." : "");
-                options.row("`" + option.longestName() + value + list + "`", description);
-            }
-            GeneratedFile.checkSection(PAGE, name, options.toString());
+    /** The options of the subcommands are only in their help. */
+    private static void checkGlobalOptions(CommandSpec program) {
+        var options = new ReferenceTable("Option", "Description");
+        for (var option : SubcommandHelp.withoutGlobal(program.options())) {
+            String value = option.arity().max() == 0 ? "" : " " + option.paramLabel();
+            String list = option.splitRegex().isEmpty() ? "" : ",...";
+            options.row("`" + option.longestName() + value + list + "`", String.join(" ", option.description()));
         }
+        GeneratedFile.checkSection(PAGE, "registryctl", options.toString());
     }
 }

@@ -7,7 +7,9 @@ import io.serviceregistry.node.config.value.Setting;
 import io.serviceregistry.node.config.value.SettingsSection;
 import io.serviceregistry.testkit.GeneratedFile;
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +18,18 @@ class GeneratedSettingsTest {
     private static final String GENERATED = "# Generated from the declarations of the settings by .ci/generate.\n";
     private static final Pattern LINK = Pattern.compile("\\[([^]\\[]+)]\\(([^)]+)\\)");
     private static final Pattern COMMENT_LINE = Pattern.compile("(\\S.{0,115}|\\S+)(?: |$)");
+
+    /** The settings that tests change to reach a threshold quickly, and that no deployment needs. The manual lists them in the internals. */
+    private static final Set<String> FOR_TESTS = Set.of(
+            "raft.request-timeout",
+            "raft.snapshot-entries",
+            "raft.snapshot-interval",
+            "raft.snapshot-commands",
+            "raft.log-segment-size",
+            "lease.tick",
+            "agreement.interval-entries",
+            "limits.lane-commands");
+
     private static final String SAMPLE_HEADER = """
             # yaml-language-server: $schema=node.schema.json
             #
@@ -57,16 +71,26 @@ class GeneratedSettingsTest {
     void theReferenceIsCurrent() {
         StringBuilder page = new StringBuilder();
         for (SettingsSection section : DeclaredSettings.SECTIONS) {
-            page.append(("\n## " + section.title() + "\n\n" + section.introduction()).stripTrailing());
-            page.append("\n\n| Key | Default | Allowed values | Description |\n| --- | --- | --- | --- |\n");
-            for (Setting setting : section.settings()) {
-                String unset = setting.required() ? "required" : "empty";
-                String value = setting.defaultValue().isEmpty() ? unset : "`" + setting.defaultValue() + "`";
-                String text = setting.description().strip().replace('\n', ' ').replace("|", "\\|");
-                page.append("| `%s` | %s | %s | %s |\n".formatted(setting.key(), value, setting.allowedValues(), text));
+            List<Setting> settings = section.settings().stream()
+                    .filter(setting -> !FOR_TESTS.contains(setting.key()))
+                    .toList();
+            if (!settings.isEmpty()) {
+                page.append(("\n## " + section.title() + "\n\n" + section.introduction()).stripTrailing());
+                page.append("\n\n" + table(settings));
             }
         }
         GeneratedFile.checkSection("docs/reference/configuration.md", "settings", page.toString());
+    }
+
+    @Test
+    void theListOfSettingsForTestsIsCurrent() {
+        List<Setting> settings = DeclaredSettings.SECTIONS.stream()
+                .flatMap(section -> section.settings().stream())
+                .filter(setting -> FOR_TESTS.contains(setting.key()))
+                .toList();
+
+        assertThat(settings).extracting(Setting::key).containsExactlyInAnyOrderElementsOf(FOR_TESTS);
+        GeneratedFile.checkSection("docs/internals/settings.md", "settings", table(settings));
     }
 
     @Test
@@ -84,6 +108,18 @@ class GeneratedSettingsTest {
     static String plainText(String markdown) {
         return LINK.matcher(markdown.strip().replace('\n', ' '))
                 .replaceAll(link -> "$1 (" + URI.create("docs/reference/").resolve(link.group(2)) + ")");
+    }
+
+    private static String table(List<Setting> settings) {
+        StringBuilder table =
+                new StringBuilder("| Key | Default | Allowed values | Description |\n| --- | --- | --- | --- |\n");
+        for (Setting setting : settings) {
+            String unset = setting.required() ? "required" : "empty";
+            String value = setting.defaultValue().isEmpty() ? unset : "`" + setting.defaultValue() + "`";
+            String text = setting.description().strip().replace('\n', ' ').replace("|", "\\|");
+            table.append("| `%s` | %s | %s | %s |\n".formatted(setting.key(), value, setting.allowedValues(), text));
+        }
+        return table.toString();
     }
 
     private static String comment(String markdown) {

@@ -19,7 +19,8 @@ public final class ReferenceTable {
                 .replaceAll("\\s+", " ")
                 .replaceAll("\\{@code (.*?)}", "`$1`")
                 .replaceAll("(?<= )'([^']+)'", "`$1`")
-                .replaceAll("(?<= )--[a-z-]+", "`$0`")
+                // The lookahead skips an option that is inside a code span already.
+                .replaceAll("(?<= )--[a-z-]+(?=[^`]*(`[^`]*`[^`]*)*$)", "`$0`")
                 .replaceAll("docs/([\\w-]+/([\\w-]+\\.md)(#[\\w-]+)?)", "[$2](../$1)"));
         text.append('\n');
     }

@@ -74,7 +74,7 @@ public record LocalNodeConfig(
     private static Optional<HostPort> readBalancer(SettingsSection section) {
         String text = section.text(BALANCER, "", """
                 The `host:port` of the HTTP API on a load balancer that uses only ready nodes, such as a Kubernetes Service. If set, a node
-                without a leader [keeps its clients](../guides/http.md#behind-a-proxy) while that address rejects new ones.""");
+                without a leader [keeps its clients](../operations/load-balancer.md) while that address rejects new ones.""");
         return text.isEmpty() ? Optional.empty() : Optional.of(HostPort.parse(BALANCER, text));
     }
 

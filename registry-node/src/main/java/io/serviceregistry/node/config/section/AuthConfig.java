@@ -55,7 +55,7 @@ public record AuthConfig(
                         balancer must set or append the header in every request.""")),
                 ProxyProtocolSources.parse(section.list(ProxyProtocolSources.KEY, "", """
                         IP addresses or CIDR blocks of TCP load balancers that send a
-                        [PROXY protocol header](../guides/http.md#the-callers-address), version 1 or 2, to the client ports. The header
+                        [PROXY protocol header](../operations/load-balancer.md#the-callers-address), version 1 or 2, to the client ports. The header
                         identifies the caller for Consul node names, connection and rate limits, consumers and the audit log. Each listed
                         load balancer must send it on every connection that it forwards. A header from another address is rejected.""")),
                 JwtConfig.read(section, values));

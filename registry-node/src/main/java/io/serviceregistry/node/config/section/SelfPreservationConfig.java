@@ -8,7 +8,7 @@ import java.time.Duration;
 public record SelfPreservationConfig(int percent, int minExpiries, Duration maxDuration) {
     public static SelfPreservationConfig read(TypedConfigReader values) {
         SettingsSection section = values.section("storm", "Self-preservation", """
-                These settings are cluster-wide. They set the thresholds of [self-preservation](../concepts/overview.md#self-preservation),
+                These settings are cluster-wide. They set the thresholds of [self-preservation](../concepts/self-preservation.md),
                 which keeps instances in responses after a mass expiry (*storm*).""");
         return new SelfPreservationConfig(
                 section.number("storm.percent", 50, "1..100", """
