@@ -108,7 +108,7 @@ INTENDED = [
     row(
         "A missing name without a quorum",
         "`NXDOMAIN`, from the state of one server.",
-        "`SERVFAIL`, because the name may exist, unless it is a [full host name](#search-lists).",
+        "`SERVFAIL`, because the name may exist, unless it is a [full host name](../guides/dns.md#search-lists).",
         lambda at: at.during.startswith("a lost quorum")
         and not at.asks(r"\.(com|consul)\.")
         and has_codes(at, "NOERROR" if at.asks(r"SRV\?.*\.node\.") else "NXDOMAIN", "SERVFAIL"),

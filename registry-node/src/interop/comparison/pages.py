@@ -12,7 +12,7 @@ from comparison.differences import Intended
 DOCS = Path(__file__).resolve().parents[4] / "docs"
 LISTS = {
     "internals/consul-api.md": ("Consul", consul_intended.INTENDED),
-    "guides/dns.md": ("Consul", dns_intended.INTENDED),
+    "internals/dns.md": ("Consul", dns_intended.INTENDED),
     "reference/eureka-api.md": ("Eureka", eureka_intended.INTENDED),
 }
 TABLE = re.compile(r"(?<=<!-- generated: intended differences -->\n\n)(\|.*\n)+")

@@ -1,6 +1,5 @@
 package io.serviceregistry.cli.command;
 
-import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.common.InstallationPaths;
 import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.outcome.CliExitCode;
@@ -15,9 +14,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -32,13 +31,11 @@ class GeneratedCommandsTest {
         var context = new ProcessContext(Map.of(), paths, "registryctl", here, terminal, new ManualClock());
         CommandSpec program = RegistryCtl.commandLine(context).getCommandSpec();
         checkGlobalOptions(program);
-        var sections = new StringJoiner("\n\n");
+        var commands = new ReferenceTable("Command", "Purpose", "Subcommands");
         for (HelpTopic topic : HelpTopic.values()) {
-            var commands = new ReferenceTable("Command", "Purpose");
             topic.commands().forEach(name -> add(program.subcommands().get(name).getCommandSpec(), commands));
-            sections.add("### " + topic.title()).add(commands.toString().strip());
         }
-        GeneratedFile.checkSection(PAGE, "commands", sections.toString());
+        GeneratedFile.checkSection(PAGE, "commands", commands.toString());
     }
 
     @Test
@@ -67,14 +64,11 @@ class GeneratedCommandsTest {
     }
 
     private static void add(CommandSpec command, ReferenceTable commands) {
-        if (!(command.userObject() instanceof CommandGroup)) {
-            commands.row("`" + nameOf(command) + "`", command.usageMessage().description()[0]);
-        }
-        command.subcommands().values().stream().distinct().forEach(child -> add(child.getCommandSpec(), commands));
-    }
-
-    private static String nameOf(CommandSpec command) {
-        return command.qualifiedName().replace("registryctl ", "");
+        String subcommands = command.subcommands().values().stream()
+                .distinct()
+                .map(child -> "`" + child.getCommandName() + "`")
+                .collect(Collectors.joining(", "));
+        commands.row("`" + command.name() + "`", command.usageMessage().description()[0], subcommands);
     }
 
     /** The options of the subcommands are only in their help. */
