@@ -85,7 +85,7 @@ public final class GrantAuthority {
                     return new Denial(
                             ALL_GRANTS,
                             "the token would outlive the caller's own grant, which expires within "
-                                    + ((endMillis - timeMillis) / HOUR_MILLIS + 1)
+                                    + Math.ceilDiv(endMillis - timeMillis, HOUR_MILLIS)
                                     + "h: give it a shorter lifetime (--for)");
                 });
     }

@@ -6,7 +6,9 @@ import static io.serviceregistry.node.testkit.AuthFixtures.hash;
 import static io.serviceregistry.node.testkit.AuthFixtures.tokenIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.access.Grant;
+import io.serviceregistry.node.core.access.GrantAuthority;
 import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.RotateToken;
 import io.serviceregistry.node.core.access.SetClosed;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the rotation of tokens, and what the administrator of a namespace can do. Access control is not enforced, which must not matter. */
@@ -177,6 +180,18 @@ class TokenManagementTest {
                         new RevokeGrant("token:shop.permanent")))
                 .extracting(this::asLead)
                 .containsOnly(CommandOutcome.DONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1h", "3600000, 1h", "3600001, 2h"})
+    void aDenialRoundsTheLifetimeOfTheLeadUpToWholeHours(long lifetimeMillis, String expected) {
+        asOperator(set("token:lead", LEAD_RULES, lifetimeMillis));
+        AccessPolicy policy = registry.image().access();
+        GrantAuthority lead = new GrantAuthority(
+                policy, policy.permissionsOf(tokenIdentity("lead")).orElseThrow());
+
+        assertThat(lead.findDenial(set(CART, "DISCOVER:pay/api", null), registry.timeMillis()))
+                .hasValueSatisfying(denial -> assertThat(denial.reason()).contains("within " + expected));
     }
 
     @Test
