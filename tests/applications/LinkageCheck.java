@@ -27,6 +27,7 @@ public final class LinkageCheck {
             ".*/shaded/(io|com)/.*", // third-party code
             ".*BlockingV2Stub.*", // documented to need a current gRPC
             ".*/ErrorDetailsReflection.*", // checks the version itself
+            ".*/LenientResponseDecoder.*", // HttpProbe does without it, which ChannelApplication tests
             ".*/node/(net/http|protocol/(rest|eureka)|migration)/.*|.*/JsonLogEncoder.*")); // unused in an embedded node
 
     /** Packages whose classes must exist. Other libraries are optional, and are checked if the application has them. */

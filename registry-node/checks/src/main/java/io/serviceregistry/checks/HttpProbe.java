@@ -10,21 +10,15 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
-import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpHeadersFactory;
-import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequestEncoder;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseDecoder;
-import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
@@ -106,31 +100,16 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
         channel.writeAndFlush(request).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
 
-    /**
-     * Returns a decoder without the checks against request smuggling, which do not apply to a single response on its own connection. Health
-     * endpoints are often written by hand, and were only ever tested against Consul or Kubernetes.
-     */
+    /** An embedded node runs on the Netty of its application, which may lack the lenient settings. Its probes then parse by Netty's defaults. */
     private HttpResponseDecoder newDecoder() {
-        HttpHeadersFactory lenientHeaders = DefaultHttpHeadersFactory.headersFactory()
-                .withValidation(false)
-                .withNameValidator(name -> countHeader());
-        HttpDecoderConfig config = new HttpDecoderConfig()
-                .setStrictLineParsing(false)
-                .setUseRfc9112TransferEncoding(false)
-                .setAllowDuplicateContentLengths(true)
-                .setMaxHeaderSize(MAX_HEADER_BYTES)
-                .setHeadersFactory(lenientHeaders)
-                .setTrailersFactory(lenientHeaders);
-        return new HttpResponseDecoder(config) {
-            /** Runs before the decoder rejects a repeated "chunked", which a service sends if it copies the headers of another response. */
-            @Override
-            protected boolean isContentAlwaysEmpty(HttpMessage head) {
-                if (HttpUtil.isTransferEncodingChunked(head)) {
-                    head.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
-                }
-                return super.isContentAlwaysEmpty(head);
-            }
-        };
+        try {
+            return LenientResponseDecoder.create(MAX_HEADER_BYTES, this::countHeader);
+        } catch (NoClassDefFoundError | NoSuchMethodError _) {
+            return new HttpResponseDecoder(
+                    HttpResponseDecoder.DEFAULT_MAX_INITIAL_LINE_LENGTH,
+                    MAX_HEADER_BYTES,
+                    HttpResponseDecoder.DEFAULT_MAX_CHUNK_SIZE);
+        }
     }
 
     private void countHeader() {

@@ -22,6 +22,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * Reads a JSON object as Consul clients write it: field names ignore case and underscores, and {@code null} means absent. A value of the
@@ -41,7 +42,7 @@ public final class ConsulJsonObject implements ConsulObject {
     public static boolean hasAnywhere(JsonNode json, String name) {
         return json.properties().stream()
                         .anyMatch(field -> normalize(field.getKey()).equals(normalize(name)))
-                || json.valueStream().anyMatch(value -> hasAnywhere(value, name));
+                || StreamSupport.stream(json.spliterator(), false).anyMatch(value -> hasAnywhere(value, name));
     }
 
     @Override
