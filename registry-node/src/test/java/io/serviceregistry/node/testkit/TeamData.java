@@ -77,6 +77,7 @@ public final class TeamData {
         node.applyAsOperator(RequiredPermission.grants().toArray(Command[]::new));
         node.applyAsOperator(RequiredPermission.grantsForOneService().toArray(Command[]::new));
         node.mirrors.configure(List.of(west));
+        node.diary.tick(); // the event log records only the changes after its first check
         node.heldServices =
                 all.stream().map(team -> team.expand("$ns/$service")).toList();
         node.diary.tick();

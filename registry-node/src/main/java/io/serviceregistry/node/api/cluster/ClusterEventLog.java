@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records the cluster events that this node observes, for diagnosis after an incident: node restarts and outages, leader changes, and
@@ -32,6 +33,9 @@ public final class ClusterEventLog {
     static final int MAX_FAILED_POLLS = 3;
 
     static final int TICKS_IN_CONTACT = 10;
+
+    /** If more registry time has passed between two checks of self-preservation, the time of a change is unknown. */
+    private static final long MAX_CHECK_GAP_MILLIS = 10_000;
 
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
 
@@ -59,7 +63,8 @@ public final class ClusterEventLog {
 
     private final Deque<ClusterEvent> events = new ArrayDeque<>();
     private final Map<String, PeerState> peers = new HashMap<>();
-    private Set<String> held = Set.of();
+    private @Nullable Set<String> held;
+    private long heldAtRegistryMillis;
     private String leaderId = "";
     private long leaderTerm;
     private boolean started;
@@ -174,22 +179,27 @@ public final class ClusterEventLog {
 
     /**
      * Records services that enter or leave self-preservation. Skipped if this node is not ready, because it may be replaying old log
-     * entries, or if the list of services may be truncated.
+     * entries, or if the list of services may be truncated. Changes that this node has missed, as before its start, are not recorded, because
+     * they would get the wrong time.
      */
     private void checkSelfPreservation(StatusResponse now) {
         if (!now.getReady() || now.getHeldServicesCount() >= NodeStatusProvider.MAX_HELD) {
             return;
         }
         Set<String> present = new HashSet<>(now.getHeldServicesList());
+        long registryMillis = now.getHeader().getRegistryTimeMillis();
+        Set<String> previous =
+                held == null || registryMillis - heldAtRegistryMillis > MAX_CHECK_GAP_MILLIS ? present : held;
         present.stream()
-                .filter(service -> !held.contains(service))
+                .filter(service -> !previous.contains(service))
                 .sorted()
                 .forEach(service -> addEvent(Kind.HOLD_BEGAN, "", 0, service, now));
-        held.stream()
+        previous.stream()
                 .filter(service -> !present.contains(service))
                 .sorted()
                 .forEach(service -> addEvent(Kind.HOLD_ENDED, "", 0, service, now));
         held = present;
+        heldAtRegistryMillis = registryMillis;
     }
 
     private void poll(String nodeId) {

@@ -27,6 +27,7 @@ class ClusterEventLogTest {
     private String leader = "n2";
     private long term = 4;
     private List<String> held = List.of();
+    private long registryMillis = 3;
     private boolean ready = true;
     private Exception cause = new ConnectException("connection timed out");
 
@@ -223,6 +224,26 @@ class ClusterEventLogTest {
     }
 
     @Test
+    void recordsNoSelfPreservationThatBeganBeforeItsStartOrDuringItsAbsence() {
+        held = List.of("default/payments");
+        var restarted = new ClusterEventLog(
+                () -> status("n1", 1_000),
+                List::of,
+                inContact::contains,
+                (id, timeout) -> new CompletableFuture<>(),
+                clock);
+        restarted.tick();
+        assertThat(restarted.events()).allMatch(event -> event.heldService().isEmpty());
+
+        registryMillis += 60_000;
+        advanceSeconds(1);
+        assertThat(eventTexts()).hasSize(2);
+        held = List.of();
+        advanceSeconds(1);
+        assertThat(eventTexts()).startsWith("HOLD_ENDED default/payments");
+    }
+
+    @Test
     void evictsTheOldestEvents() {
         for (int i = 0; i < ClusterEventLog.MAX_EVENTS + 5; i++) {
             term++;
@@ -251,7 +272,7 @@ class ClusterEventLogTest {
                 .setHeader(ResponseHeader.newBuilder()
                         .setNodeId(nodeId)
                         .setLeaderId(leader)
-                        .setRegistryTimeMillis(3))
+                        .setRegistryTimeMillis(registryMillis))
                 .setReady(ready)
                 .setTerm(term)
                 .addAllHeldServices(held)
