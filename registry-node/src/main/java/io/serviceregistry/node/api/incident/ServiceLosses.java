@@ -2,6 +2,7 @@ package io.serviceregistry.node.api.incident;
 
 import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,7 @@ import java.util.TreeMap;
  * Replays the history of one service, and matches its lost instances with their replacements. Not thread-safe.
  *
  * <p>A new instance replaces one instance that was lost before it registered. A scheduler often notices a crash before the lease expires, so
- * within a zone, it is enough to register after the last renewal. Instances that leave in an orderly way are replaced first: a rolling
+ * within a zone, it is enough to register after the last renewal, unless both started together. Instances that leave in an orderly way are replaced first: a rolling
  * deployment does not restore a lost instance.
  */
 final class ServiceLosses {
@@ -22,20 +23,25 @@ final class ServiceLosses {
     /** A last sign of life this long after the registration was a renewal. Allows for a late expiry. */
     private static final long MIN_LIFE_MILLIS = 2_000;
 
+    /** Instances that register within this time belong to one deployment. A scheduler takes longer to notice a crash and to start another. */
+    private static final long DEPLOYMENT_MILLIS = 5_000;
+
     /** A new instance, and its last sign of life if it was lost too. */
     private record Arrival(long wallMillis, String zone, long aliveUntilMillis) {
-        boolean replaces(ChangeHistoryRecord loss) {
+        boolean replaces(ChangeHistoryRecord loss, long deployedUntilMillis) {
             // An instance that registers just before an outage and fails with the others never renews.
             boolean outlivedIt = aliveUntilMillis >= Math.min(loss.wallMillis(), wallMillis + MIN_LIFE_MILLIS);
             return outlivedIt
                     && (wallMillis >= loss.wallMillis()
                             || (wallMillis > lastAliveMillis(loss)
+                                    && wallMillis >= deployedUntilMillis
                                     && zone.equals(loss.trace().zone())));
         }
     }
 
     private final long sinceMillis;
     private final Map<String, ChangeHistoryRecord> lost = new LinkedHashMap<>();
+    private final Map<String, Long> deployedUntilMillis = new HashMap<>();
     private final List<ChangeHistoryRecord> registrations = new ArrayList<>();
     private final List<ChangeHistoryRecord> departures = new ArrayList<>();
 
@@ -52,6 +58,7 @@ final class ServiceLosses {
         }
         switch (change.reason()) {
             case REGISTERED -> {
+                deployedUntilMillis.put(id, change.wallMillis() + DEPLOYMENT_MILLIS);
                 if (lost.remove(id) == null) {
                     registrations.add(change);
                 }
@@ -107,9 +114,10 @@ final class ServiceLosses {
         return new ArrayList<>(arrivals.values());
     }
 
-    private static boolean removeReplacement(List<Arrival> arrivals, ChangeHistoryRecord loss) {
+    private boolean removeReplacement(List<Arrival> arrivals, ChangeHistoryRecord loss) {
+        long deployedUntil = deployedUntilMillis.getOrDefault(loss.key().instanceId(), 0L);
         for (int i = 0; i < arrivals.size(); i++) {
-            if (arrivals.get(i).replaces(loss)) {
+            if (arrivals.get(i).replaces(loss, deployedUntil)) {
                 arrivals.remove(i);
                 return true;
             }

@@ -87,6 +87,7 @@ class LostInstanceTest {
             outage.register("pay/p" + i, "c", 10_000, 0);
             outage.runSeconds(1);
         }
+        outage.runSeconds(5);
         outage.registerLive("pay/same-zone", "c");
         outage.registerLive("pay/other-zone", "a");
         outage.runSeconds(11);
@@ -94,6 +95,16 @@ class LostInstanceTest {
 
         outage.registerLive("pay/later", "a");
         assertThat(lost()).hasSize(1);
+    }
+
+    @Test
+    void anInstanceOfTheSameDeploymentIsNoReplacement() {
+        outage.register("pay/dead", "c", 8_000, 0);
+        outage.runSeconds(1);
+        outage.registerLive("pay/sibling", "c");
+        outage.runSeconds(9);
+
+        assertThat(lost()).extracting(LostInstance::key).containsExactly(Fixtures.key("pay/dead"));
     }
 
     @Test
