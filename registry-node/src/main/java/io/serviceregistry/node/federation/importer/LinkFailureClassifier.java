@@ -156,11 +156,14 @@ record LinkFailureClassifier(RemoteCluster remote, String address, String namesp
             return failure(Kind.UNREACHABLE, "closed the connection; check the network and the remote node");
         }
         if (closed && !has(status, Http2Exception.class)) {
-            return failure(
-                    Kind.TLS,
-                    remote.tls()
-                            ? "closed the connection during the TLS handshake; check that it uses TLS, and " + GRPC_PORT
-                            : "closed the connection at once, as a node does that requires TLS; give its CA with --remote-ca");
+            return remote.tls()
+                    ? failure(
+                            Kind.TLS,
+                            "closed the connection during the TLS handshake; check that it uses TLS, and " + GRPC_PORT)
+                    : failure(
+                            Kind.UNREACHABLE,
+                            "closed the connection at once; if it is a proxy, check its backends, and if the remote"
+                                    + " requires TLS, give its CA with --remote-ca");
         }
         return failure(Kind.PROTOCOL, "does not serve the registry's gRPC API (" + code + "); " + GRPC_PORT);
     }
