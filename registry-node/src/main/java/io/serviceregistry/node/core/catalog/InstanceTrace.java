@@ -31,7 +31,7 @@ public record InstanceTrace(
                 || spec.status() == DeclaredInstanceStatus.OUT_OF_SERVICE;
         return new InstanceTrace(
                 spec.zone(),
-                spec.endpoints().isEmpty() ? "" : origin(spec.endpoints().get(0).uri()),
+                endpointOf(spec),
                 failed && !planned,
                 change.isLeaseExpiry(),
                 failed && !planned ? timeToDetect(change, spec) : 0,
@@ -46,6 +46,11 @@ public record InstanceTrace(
         InstanceTrace place = of(change);
         boolean lost = Objects.requireNonNull(change.before()).override() == null;
         return new InstanceTrace(place.zone, place.endpoint, lost, false, 0, true);
+    }
+
+    /** Returns the part of the first endpoint that the history keeps, or an empty string if there is no endpoint. */
+    public static String endpointOf(InstanceSpec spec) {
+        return spec.endpoints().isEmpty() ? "" : origin(spec.endpoints().get(0).uri());
     }
 
     /** Returns the zone and the endpoint as a suffix for a line of text, such as {@code " in eu-1c at http://10.0.0.7:80"}. */

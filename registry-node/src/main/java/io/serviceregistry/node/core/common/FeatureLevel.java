@@ -120,6 +120,9 @@ public final class FeatureLevel {
     /** The feature level from which a deregistration can carry a reason, and report a crash. */
     public static final int DEREGISTRATION_REASONS = 14;
 
+    /** The feature level from which the change history describes what a re-registration has changed. */
+    public static final int DESCRIBED_REPLACEMENTS = 14;
+
     /** The feature level from which the outcome of a key transaction, or of the removal of a quota, shows that nothing changed. */
     public static final int UNCHANGED_OUTCOMES = 14;
 

@@ -5,6 +5,7 @@ import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceTrace;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
@@ -12,6 +13,7 @@ import io.serviceregistry.node.core.common.FeatureLevel;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +33,18 @@ final class ChangeDescriptionBuilder {
 
     static String of(InstanceChange change, int featureLevel) {
         boolean withOutput = featureLevel >= FeatureLevel.CHECK_OUTPUT_IN_HISTORY;
-        String description = withHandovers(describe(change, withOutput), change);
+        StringJoiner parts = new StringJoiner(", ");
+        InstanceView before = change.before();
+        InstanceView after = change.after();
+        if (featureLevel >= FeatureLevel.DESCRIBED_REPLACEMENTS
+                && change.reason() == ChangeReason.REPLACED
+                && before != null
+                && after != null) {
+            addReplacement(
+                    parts, before.instance().declaredSpec(), after.instance().declaredSpec());
+        }
+        String common = describe(change, withOutput);
+        String description = withHandovers((common.isEmpty() ? parts : parts.add(common)).toString(), change);
         return withOutput ? abbreviate(description, MAX_DESCRIPTION_CHARS) : description;
     }
 
@@ -76,14 +89,39 @@ final class ChangeDescriptionBuilder {
         };
     }
 
+    /** Omits the values of metadata and the paths of endpoints, which may contain credentials. */
+    private static void addReplacement(StringJoiner changed, InstanceSpec before, InstanceSpec after) {
+        addIfChanged(changed, "status", before.status(), after.status());
+        addIfChanged(changed, "weight", before.weight(), after.weight());
+        addIfChanged(changed, "zone", before.zone(), after.zone());
+        String oldAddress = InstanceTrace.endpointOf(before);
+        String newAddress = InstanceTrace.endpointOf(after);
+        addIfChanged(changed, "address", oldAddress, newAddress);
+        if (oldAddress.equals(newAddress) && !before.endpoints().equals(after.endpoints())) {
+            changed.add("endpoints");
+        }
+        addIfChanged(changed, "tags", String.join(" ", before.tags()), String.join(" ", after.tags()));
+        Stream.concat(before.metadata().keySet().stream(), after.metadata().keySet().stream())
+                .distinct()
+                .filter(key -> !Objects.equals(
+                        before.metadata().get(key), after.metadata().get(key)))
+                .forEach(key -> changed.add("metadata " + key));
+        if (before.ttlMillis() != after.ttlMillis() || before.removeAfterMillis() != after.removeAfterMillis()) {
+            changed.add("lease");
+        }
+    }
+
+    private static void addIfChanged(StringJoiner changed, String name, Object before, Object after) {
+        if (!before.equals(after)) {
+            changed.add(
+                    name + ' ' + (before.equals("") ? "none" : before) + " to " + (after.equals("") ? "none" : after));
+        }
+    }
+
     private static String ofUpdate(InstanceSpec before, InstanceSpec after, boolean withOutput) {
         StringJoiner changed = new StringJoiner(", ");
-        if (before.status() != after.status()) {
-            changed.add("status " + before.status() + " to " + after.status());
-        }
-        if (before.weight() != after.weight()) {
-            changed.add("weight " + before.weight() + " to " + after.weight());
-        }
+        addIfChanged(changed, "status", before.status(), after.status());
+        addIfChanged(changed, "weight", before.weight(), after.weight());
         if (!before.metadata().equals(after.metadata())) {
             changed.add("metadata");
         }

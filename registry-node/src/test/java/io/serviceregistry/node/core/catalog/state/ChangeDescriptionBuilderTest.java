@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +51,30 @@ class ChangeDescriptionBuilderTest {
         assertThat(details().get(0))
                 .startsWith("check a is CRITICAL: " + start + "..., check b")
                 .hasSize(ChangeDescriptionBuilder.MAX_DESCRIPTION_CHARS + 3);
+    }
+
+    @Test
+    void describesARegistrationThatReplacesAnotherFromItsFeatureLevelOn() {
+        InstanceSpec first = Fixtures.atEndpoint("http://10.0.0.1:80", Fixtures.spec(INSTANCE)).toBuilder()
+                .zone("")
+                .weight(100)
+                .build();
+        InstanceSpec second = Fixtures.atEndpoint("http://user:secret@10.0.0.2:80/secret", first).toBuilder()
+                .zone("b")
+                .weight(5)
+                .tags(List.of("canary"))
+                .metadata(new TreeMap<>(Map.of("version", "secret")))
+                .build();
+        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.DESCRIBED_REPLACEMENTS - 1));
+        Stream.of(second, first).forEach(spec -> registry.register(Fixtures.register(spec)));
+        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.DESCRIBED_REPLACEMENTS));
+        registry.register(Fixtures.register(second));
+
+        assertThat(details())
+                .containsExactly(
+                        "",
+                        "",
+                        "weight 100 to 5, zone none to b, address http://10.0.0.1:80 to http://10.0.0.2:80, tags blue to canary, metadata version");
     }
 
     private List<String> historyOfAFailure(int level) {
