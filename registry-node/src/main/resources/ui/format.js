@@ -42,6 +42,11 @@ export function reason(value) {
   return REASONS[key] ?? key.toLowerCase();
 }
 
+/** Returns the reason in the description of a crash, which starts with "crashed", or '' if it has none. */
+export function crashReason(detail) {
+  return detail.replace(/^crashed[:,]? ?/, '');
+}
+
 export function number(value) {
   return Number(value).toLocaleString('en-US');
 }
@@ -78,9 +83,22 @@ export function dateTime(date) {
   return day === today ? time(date) : `${day} ${time(date)}`;
 }
 
-/** Parses the value of a datetime-local field in the displayed time zone. Returns Unix milliseconds, or 0 if the field is empty. */
+/** Converts the value of a datetime-local field in the displayed time zone to a time with its offset, such as "2026-03-01T14:00+01:00". */
+export function withOffset(text) {
+  return text && text + (timeZone(new Date(text)).replace('UTC', '') || 'Z');
+}
+
+/** Converts a time with an offset to the value of a datetime-local field. A value that is being typed stays exactly as it is. */
+export function withoutOffset(text) {
+  if (Number.isNaN(Date.parse(text))) {
+    return '';
+  }
+  return withOffset(text.slice(0, 16)) === text ? text.slice(0, 16) : shifted(new Date(text)).toISOString().slice(0, 16);
+}
+
+/** Parses a time with an offset. Returns Unix milliseconds, or 0 if it is empty or invalid. */
 export function parseDateTime(text) {
-  return Math.max(1, Date.parse(state.localTime ? text : `${text}Z`)) || 0;
+  return Math.max(1, Date.parse(text)) || 0;
 }
 
 export function plural(count, noun) {

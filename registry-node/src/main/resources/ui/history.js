@@ -1,7 +1,8 @@
 // Loads the data of the events page: instance changes from the memory of one node, and cluster events from all nodes.
 import {get} from './api.js';
+import {leadershipMarks, wallTimeOf} from './clock.js';
 import {callerName, missingPermission} from './permissions.js';
-import {registryNow, state, syncClock} from './state.js';
+import {registryNow, state, syncClock, wallNow} from './state.js';
 import {readableOrigins} from './watch.js';
 
 /** Maximum page size of /v1/changes. */
@@ -50,6 +51,15 @@ export async function loadHistory() {
   return true;
 }
 
+/** Returns true if a name contains the text of a filter, or equals it if that is in double quotes. */
+export function matchesName(filter, name) {
+  return unquoted(filter) === filter.trim() ? name.toLowerCase().includes(unquoted(filter).toLowerCase()) : name === unquoted(filter);
+}
+
+function unquoted(filter) {
+  return filter.trim().replace(/^"(.+)"$/, '$1');
+}
+
 function showsChanges() {
   return state.filter.reason !== 'cluster' && !missingPermission('DISCOVER');
 }
@@ -58,10 +68,10 @@ function changesQuery() {
   const {service, instance, reason, within} = state.filter;
   const query = new URLSearchParams({namespace: state.route.namespace, page_size: state.rows});
   if (service.trim() !== '') {
-    query.set('service', service.trim());
+    query.set('service', unquoted(service));
   }
   if (instance.trim() !== '') {
-    query.set('instance_id', instance.trim());
+    query.set('instance_id', unquoted(instance));
   }
   if (reason !== '' && reason !== 'cluster') {
     query.set('reasons', reason);
@@ -86,21 +96,24 @@ async function loadClusterEvents() {
   return observed.filter(Boolean);
 }
 
-/** Loads the cluster events of one node, with times converted to the browser's clock. A mass expiry keeps its stored time. */
+/** Loads the cluster events of one node, with times converted to the clock of the connected node. A mass expiry keeps its stored time. */
 async function eventsOf(origin, timeoutMillis) {
   const {header, events, wall_millis: wall} = await get(origin, '/v1/cluster-events', timeoutMillis);
-  const offset = Date.now() - Number(wall);
+  if (origin === state.connection.origin) {
+    state.wallOffsetMillis = wall - Date.now();
+  }
+  const offset = wallNow() - wall;
   return {origin, node: header.node_id, events: events.map(event => ({...event, at: Number(event.wall_millis) + (event.mass_expiry ? 0 : offset)}))};
 }
 
 function merge({changes, next_page_token: more, oldest_revision: oldest, header}, observed) {
   const clusterEvents = deduplicate(observed);
-  const clock = new WallClock(observed);
-  const rows = changes.map(change => ({change, ...clock.at(Number(change.registry_time_millis))}));
+  const marks = leadershipMarks(observed.flatMap(each => each.events), event => event.at);
+  const rows = changes.map(change => ({change, ...wallTimeOf(Number(change.registry_time_millis), marks)}));
   // Omits cluster events that are older than the last loaded change, because the changes between them are missing.
   const end = more ? rows[rows.length - 1].at : 0;
   const all = [...rows, ...clusterEvents.filter(event => event.at >= end || event.mass_expiry).map(event => ({event, at: event.at}))];
-  const nodes = observed.map(each => ({node: each.node, since: Math.min(...each.events.filter(event => !event.mass_expiry).map(event => event.at), Date.now())}));
+  const nodes = observed.map(each => ({node: each.node, since: Math.min(...each.events.filter(event => !event.mass_expiry).map(event => event.at), wallNow())}));
   return {rows: all.sort((a, b) => b.at - a.at), more: Boolean(more), oldest, node: header?.node_id, nodes, observed};
 }
 
@@ -125,26 +138,4 @@ function deduplicate(observed) {
 function beforeNextElection({kind, term, at}, all) {
   const next = kind.endsWith('LEADER_LOST') ? all.find(each => each.kind.endsWith('LEADER_ELECTED') && Number(each.term) > Number(term)) : undefined;
   return next ? Math.min(at, next.at - 1) : at;
-}
-
-/** Converts registry time to wall-clock time. Registry time pauses without a leader, so leadership events serve as reference points. */
-class WallClock {
-  constructor(observed) {
-    this.marks = observed.flatMap(each => each.events)
-        .filter(event => event.kind.includes('LEADER'))
-        .map(event => ({registry: Number(event.registry_time_millis), at: event.at}))
-        .concat({registry: registryNow(), at: Date.now()})
-        .sort((a, b) => a.registry - b.registry || a.at - b.at);
-  }
-
-  /** Returns {at, atMost}. Before the first reference point, `atMost` is true and `at` is only an upper bound. */
-  at(registry) {
-    const later = this.marks.findIndex(mark => mark.registry > registry);
-    const next = this.marks[later] ?? {at: Date.now()};
-    if (later === 0) {
-      return {at: next.at - (next.registry - registry), atMost: true};
-    }
-    const before = this.marks[later < 0 ? this.marks.length - 1 : later - 1];
-    return {at: Math.min(next.at, before.at + registry - before.registry), atMost: false};
-  }
 }

@@ -5,6 +5,7 @@ import {parseDateTime} from './format.js';
 import {loadHistory} from './history.js';
 import {isAdmin, mayDiscover, mayOperate, mayReadHistory, missingPermission} from './permissions.js';
 import {recordAge, votersMissing} from './quorum.js';
+import {NO_ZONE} from './route.js';
 import {PAGE_ROWS, changed, homeOf, resource, state, syncClock} from './state.js';
 import {decodeValue} from './values.js';
 import {readableOrigins} from './watch.js';
@@ -40,6 +41,9 @@ export function startPolling() {
   poll('services', 1_000, servicesPath);
   poll('removals', 3_000, removalsPath);
   poll('losses', 3_000, lossesPath);
+  poll('clock', 3_000, clockPath);
+  poll('elections', 10_000, ({page}) => ['service', 'instance', 'locks', 'sessions'].includes(page) && '/v1/cluster-events');
+  poll('crashes', 2_000, route => showsInstances(route, 'events') && catalogQuery('crashes', {namespace: route.namespace}));
   poll('holds', 3_000, holdsPath, loadHolds);
   poll('explanation', 3_000, explanationPath);
   poll('consumers', 5_000, consumersPath);
@@ -84,14 +88,19 @@ export function lockListPath(list) {
 /** Returns the request path for the stored history of all namespaces or of the current service or instance, or false if the page shows none. */
 export function changeHistoryPath({page, namespace, service, instanceId = '', tab}) {
   const isShown = page === 'service' ? tab === 'history' || hasNoInstances(service) : page === 'history' || page === 'instance';
-  if (!isShown || (service !== undefined && homeOf(namespace)) || !mayReadHistory(service)) {
+  if (!isShown || (service !== undefined && homeOf(namespace)) || !mayReadHistory(service) || isTimeRangeEmpty()) {
     return false;
   }
   const {zone, from, until, historyPages} = state.filter;
   const query = {instance_id: instanceId, page_size: HISTORY_ROWS, page_token: historyPages.at(-1) ?? '', 'read.consistency': 'local'};
-  const times = {min_at_unix_millis: parseDateTime(from), max_at_unix_millis: until ? parseDateTime(until) + 59_999 : 0}; // includes the last minute
-  const [name, inNamespace = ''] = service === undefined ? state.filter.service.trim().split('/').reverse() : [service, namespace];
+  const times = {min_at_unix_millis: parseDateTime(from), max_at_unix_millis: parseDateTime(until) && parseDateTime(until) + 59_999}; // includes the last minute
+  const [name, inNamespace = '*'] = service === undefined ? state.filter.service.trim().split('/').reverse() : [service, namespace];
   return `/v1/history?${new URLSearchParams({...query, ...times, namespace: inNamespace, service: name, zone: zone.trim()})}`;
+}
+
+/** Returns true if the history is filtered by a start that is later than the end. */
+export function isTimeRangeEmpty() {
+  return parseDateTime(state.filter.from) > (parseDateTime(state.filter.until) || Infinity);
 }
 
 /** Returns true if the service is known to have no instances. Its page then says how the last one was removed. */
@@ -111,8 +120,13 @@ function showsInstances({page, namespace, service}, ...pages) {
 function servicesPath(route) {
   const {text, unhealthy, status} = state.filter;
   const {by: sort = '', descending = false} = state.sort.Services ?? {};
-  const query = {q: text.trim(), unhealthy, status: status.replace('EFFECTIVE_STATUS_', ''), sort, descending, limit: Math.min(state.rows, MAX_SERVICE_ROWS)};
+  const query = {q: text.trim(), unhealthy, status, sort, descending, limit: Math.min(state.rows, MAX_SERVICE_ROWS)};
   return showsInstances(route, 'services') && `/v1/ui/services?${new URLSearchParams({namespace: route.namespace, ...query})}`;
+}
+
+function clockPath(route) {
+  const {namespace, service} = route;
+  return showsInstances(route, 'service', 'instance') && `/v1/ui/clock?${new URLSearchParams({namespace, service})}`;
 }
 
 function removalsPath(route) {
@@ -122,8 +136,11 @@ function removalsPath(route) {
 
 export function lossesPath(route) {
   const {page, namespace, service} = route;
-  const scope = page === 'losses' ? mayDiscover() && {zone: state.filter.zone.trim()} : showsInstances(route, 'service') && {namespace, service};
-  return scope && `/v1/losses?${new URLSearchParams({...scope, page_size: Math.min(state.rows, MAX_RESULTS), 'read.consistency': 'local'})}`;
+  if (page !== 'losses') {
+    return showsInstances(route, 'service') && catalogQuery('losses', {namespace, service});
+  }
+  const zone = state.filter.zone.trim();
+  return catalogQuery('losses', zone === '' ? {} : {zone: zone === NO_ZONE ? '' : zone});
 }
 
 function holdsPath({page, namespace, service}) {
@@ -208,8 +225,9 @@ function poll(name, intervalMillis, pathOf, load = path => get(state.connection.
     }
     const startedAt = performance.now();
     last = {path, refreshes};
-    const result = await load(path).then(value => ({path, value, error: ''}), error => ({
+    const result = await load(path).then(value => ({path, value, error: '', receivedAt: Date.now()}), error => ({
       path,
+      receivedAt: resource(name).receivedAt,
       value: resource(name).path === path && !error.denied ? resource(name).value : null,
       error: error.text ?? String(error),
       reason: error.reason,
@@ -220,7 +238,7 @@ function poll(name, intervalMillis, pathOf, load = path => get(state.connection.
     const now = performance.now();
     last.dueAt = now + Math.min(MAX_INTERVAL_MILLIS, Math.max(intervalMillis, result.error ? 0 : SLOWDOWN * (now - startedAt)));
     if (pathOf(state.route) === path) {
-      state.resources[name] = result;
+      state.resources[name] = {...result, dueAt: Date.now() + last.dueAt - now};
     } else {
       last.path = null;
     }

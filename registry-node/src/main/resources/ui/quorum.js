@@ -41,7 +41,7 @@ export function outage() {
   if (phase !== 'live' && allUnreachable) {
     return {tone: 'bad', label: 'Disconnected', text: `No node has been reachable since ${time(since)}. Check the nodes and your network connection.`};
   }
-  if (members.length === 0) {
+  if (members.length === 0 || state.membersError) {
     return null;
   }
   const down = members.filter(each => !each.status).map(each => each.node_id);

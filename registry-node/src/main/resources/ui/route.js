@@ -1,10 +1,21 @@
 // Parses and builds the URL fragments of the UI, such as #/services/default/payments/p1 and #/services/default/payments?tab=history.
 
-const TOP_LEVEL_PAGES = ['overview', 'cluster', 'services', 'hosts', 'search', 'overrides', 'locks', 'sessions', 'keys', 'federation', 'events', 'history', 'losses',
-  'tokens'];
+export const TOP_LEVEL_PAGES = ['overview', 'cluster', 'services', 'hosts', 'search', 'overrides', 'locks', 'sessions', 'keys', 'federation', 'events', 'history',
+  'losses', 'tokens'];
 
 /** The tabs of a service's page, with their titles. The query names the tab, because a further path segment names an instance. */
 export const SERVICE_TABS = new Map([['instances', 'Instances'], ['traffic', 'Traffic'], ['dependencies', 'Dependencies'], ['history', 'History']]);
+
+/**
+ * The filters that the URL keeps, with their defaults. `from` and `until` include their offset from UTC, so that a link means the same in
+ * every time zone.
+ */
+const FILTERS = {text: '', unhealthy: false, status: '', service: '', instance: '', reason: '', within: '', zone: '', from: '', until: '', groupBy: null};
+/** The query parameters that differ from the name of their filter. */
+const PARAMETERS = {text: 'q', groupBy: 'group'};
+
+/** Stands for the instances without a zone. It cannot be the name of a zone, because it has a space. */
+export const NO_ZONE = 'no zone';
 
 /** Parses a URL fragment. The page is "notFound" if the fragment is invalid. `implied` is the namespace if the fragment names none. */
 export function parseRoute(hash, implied = 'default') {
@@ -47,6 +58,30 @@ export function toWith(params, ...segments) {
 /** Returns the URL fragment of a tab of a service's page. */
 export function toTab({namespace, service}, tab) {
   return tab === 'instances' ? to('services', namespace, service) : toWith({tab}, 'services', namespace, service);
+}
+
+/** Returns the URL fragment of the recent events of exactly one service, or of one of its instances. */
+export function toEvents({namespace, service, instance_id: id}) {
+  return toWith({service: `"${service}"`, ...(id && {instance: `"${id}"`})}, 'events', namespace);
+}
+
+/** Returns the value of `state.filter` for the query parameters of a URL. If they name a dialog, they are its values, and no filters. */
+export function filterOf(params) {
+  const given = params.dialog ? {} : params;
+  const filter = Object.fromEntries(Object.entries(FILTERS).map(([name, unset]) => [name, given[PARAMETERS[name] ?? name] ?? unset]));
+  return {...filter, unhealthy: filter.unhealthy === 'true', expanded: [], historyPages: []};
+}
+
+/** Returns the current query parameters with one filter changed. Omits the page token, which is valid only for its own filter. */
+export function paramsWith(name, value) {
+  const {params} = parseRoute(location.hash);
+  const key = PARAMETERS[name] ?? name;
+  params[key] = String(value);
+  delete params.after;
+  if (value === FILTERS[name]) {
+    delete params[key];
+  }
+  return params;
 }
 
 /** Returns the current URL fragment with its query parameters replaced, except the tab. */

@@ -1,10 +1,8 @@
 // The state of the UI. Code that modifies it calls changed(), and the page is rendered once in the next animation frame.
+import {filterOf} from './route.js';
 
 /** Number of rows that a table shows at first, and that "Show more" adds. */
 export const PAGE_ROWS = 200;
-
-const EMPTY_FILTER = {text: '', unhealthy: false, expanded: [], status: '', service: '', instance: '', reason: '', within: '', zone: '', from: '', until: '',
-  groupBy: null, historyPages: []};
 
 export const state = {
   route: {page: 'overview', namespace: 'default', params: {}},
@@ -39,7 +37,7 @@ export const state = {
   writtenRevision: 0,
   /** A token that was just created, as {name, text}. It is displayed once and never stored. */
   newToken: null,
-  filter: EMPTY_FILTER,
+  filter: filterOf({}),
   /** The sort order of each table, as {column, by, descending}. */
   sort: {},
   rows: PAGE_ROWS,
@@ -100,8 +98,7 @@ export function homeOf(namespace) {
 
 /** Clears the state that belongs to the previous page, and applies the filter in the URL of the current one. */
 export function resetPage(keepResources) {
-  const {service = '', instance = '', zone = '', q: text = ''} = state.route.params;
-  Object.assign(state, {filter: {...EMPTY_FILTER, service, instance, zone, text}, rows: PAGE_ROWS, dialog: null, signIn: null, newToken: null, history: null, toast: ''});
+  Object.assign(state, {filter: filterOf(state.route.params), rows: PAGE_ROWS, dialog: null, signIn: null, newToken: null, history: null, toast: ''});
   const {namespaces, remotes: remoteClusters} = state.resources;
   // The history depends on the filter.
   state.resources = keepResources ? {...state.resources, changeHistory: undefined} : {namespaces, remotes: remoteClusters};

@@ -1,6 +1,7 @@
 // Keeps one watch open on one node. If that node fails, the watch resumes on another member from the same revision.
 import {ApiError, ORIGIN, host, send, toApiError} from './api.js';
 import {Catalog} from './catalog.js';
+import {impliedNamespace} from './permissions.js';
 import {recordAge} from './quorum.js';
 import {serverSentEvents} from './sse.js';
 import {changed, originOf, state, syncClock} from './state.js';
@@ -120,6 +121,10 @@ class Watch {
           await this.awaitHome(error);
           continue;
         }
+        if (!this.stopped && error.reason === 'INVALID_FIELD' && this.resume === null && !state.route.error) {
+          this.onInvalidName(error);
+          continue;
+        }
         this.onFailure(error);
       }
       const origins = readableOrigins();
@@ -151,6 +156,13 @@ class Watch {
     state.connection = {...state.connection, phase: 'foreign', error: error.text, since: null, allUnreachable: false};
     changed();
     return new Promise(resolve => setTimeout(resolve, MAX_BACKOFF_MILLIS));
+  }
+
+  /** Replaces the page, because every node would reject the name in its URL. The watch continues only for the connection status. */
+  onInvalidName(error) {
+    state.route = {page: 'notFound', namespace: state.route.namespace, params: {}, error: `The address has an invalid name: ${error.message}`};
+    this.scope = {namespace: impliedNamespace()};
+    changed();
   }
 
   onFailure(error) {

@@ -1,26 +1,28 @@
 // Draws the services that call a service, and those that it calls. The node derives them from the recorded consumers.
+import {reportedAge} from '../clock.js';
 import {el} from '../dom.js';
-import {number, plural} from '../format.js';
+import {duration, number, plural} from '../format.js';
 import {RATINGS, ratingOf} from '../health.js';
 import {callerName, mayReadHistory} from '../permissions.js';
 import {toTab, toWith} from '../route.js';
 import {state} from '../state.js';
-import {setFilter, withResource} from './components.js';
+import {toggleExpanded, withResource} from './components.js';
 import {toMirror} from './federation.js';
 
 /** Maximum number of boxes on each side. If there are more services, the last box stands for the rest. */
 const MAX_BOXES = 8;
 const WORST_FIRST = Object.values(RATINGS);
+const GUESSES = {ADDRESS: 'matched by its address', NAMESPACE: 'matched by its name, in another namespace'};
 
-/** Returns the graph around a service, which is given as {namespace, service, counts, lost}. */
+/** Returns the graph around a service, which is given as {namespace, service, counts, lost, unregistered}. */
 export function callGraph(own) {
   return withResource('calls', 'the dependencies', graph => figure(own, graph));
 }
 
-function figure(own, {callers, addresses, callees, whole_namespaces: namespaces, incomplete_nodes: incomplete, truncated}) {
-  const incoming = [...worstFirst(callers.map(serviceBox)), ...addresses.map(addressBox)];
+function figure(own, {callers, addresses, callees, whole_namespaces: namespaces, incomplete_nodes: incomplete, restarted_nodes: restarted = [], truncated}) {
+  const incoming = [...worstFirst(callers.map(callerBox)), ...addresses.map(addressBox)];
   const outgoing = worstFirst(callees.map(serviceBox));
-  const center = {...serviceBox(own), href: undefined};
+  const center = {...(incoming.length > 0 ? serviceBox : callerBox)(own), href: undefined};
   const all = [center, ...incoming, ...outgoing];
   return el.figure({class: 'card call-graph', 'aria-label': 'Dependencies'},
       el.div({class: 'graph'},
@@ -30,30 +32,37 @@ function figure(own, {callers, addresses, callees, whole_namespaces: namespaces,
       el.figcaption({class: 'dim note'},
           el.p({class: 'legend'},
               WORST_FIRST.filter(rating => all.some(each => each.rating === rating)).map(rating => el.span(null, icon(rating), ' ', rating.label)),
-              all.some(each => each.isGuess) && el.span(null, '╌ Matched by its address')),
+              Object.values(GUESSES).filter(guess => all.some(each => each.guess === guess)).map(guess => el.span(null, `╌ A guess, ${guess}`))),
           el.p(null, 'A lookup or watch in the last hour counts as a call. The registry does not verify the names that clients report.'),
           namespaces.length > 0 && el.p(null, `This service fetches all services of ${namespaces.join(', ')}, so it may call any of them.`),
           !mayReadHistory('*', '*') && el.p(null, `Filtered by permissions: calls to a service are shown only if ${callerName()} may see its consumers.`),
           incomplete.length > 0 && el.p({class: 'warn-text'}, `Calls may be missing: the records of ${incomplete.join(', ')} are unavailable or incomplete.`),
+          restarted.length > 0 && el.p({class: 'warn-text'}, 'Calls may be missing: a node records them only since its start, ',
+              restarted.map(each => `${each.node_id} for ${duration(reportedAge('calls', each.recorded_millis))}`).join(', '), '.'),
           truncated && el.p({class: 'warn-text'}, 'Calls are missing, because there are more than a node reports.')));
 }
 
-function serviceBox({namespace, service, cluster, counts, lost, by_address: isGuess}) {
+/** A client need not register, so a caller without instances has failed only if it has lost them. */
+function callerBox(caller) {
+  return caller.unregistered ? {...serviceBox(caller), rating: RATINGS.unknown, detail: 'not registered'} : serviceBox(caller);
+}
+
+function serviceBox({namespace, service, cluster, counts, lost, guess}) {
   return {
     key: `${cluster}/${namespace}/${service}`,
     name: namespace === state.route.namespace ? service : `${namespace}/${service}`,
     href: cluster ? toMirror(cluster, namespace, service) : toTab({namespace, service}, 'dependencies'),
     rating: ratingOf(counts, lost),
-    detail: cluster ? `in ${cluster}` : countText(counts),
-    isGuess,
+    detail: cluster ? `in ${cluster}` : countText(counts, lost),
+    guess: GUESSES[guess],
   };
 }
 
-function countText(counts) {
+function countText(counts, lost) {
   if (counts === undefined) {
     return 'no permission';
   }
-  return counts.total === 0 ? 'no instances' : `${number(counts.healthy)} / ${number(counts.total)} healthy`;
+  return counts.total === 0 ? 'no instances' : `${number(counts.healthy)} / ${number(counts.total)} healthy${lost > 0 ? `, ${number(lost)} lost` : ''}`;
 }
 
 function addressBox(address) {
@@ -85,9 +94,9 @@ function item(each) {
   return el.li({key: each.key}, box(each));
 }
 
-function box({name, href, rating, detail, isGuess}) {
-  const title = `${name}: ${rating.label.toLowerCase()}${isGuess ? ', matched by its address' : ''}`;
-  return (href ? el.a : el.div)({class: `box ${rating.tone} ${isGuess ? 'guess' : ''}`, href, title},
+function box({name, href, rating, detail, guess}) {
+  const title = `${name}: ${rating.label.toLowerCase()}${guess ? `, ${guess}` : ''}`;
+  return (href ? el.a : el.div)({class: `box ${rating.tone} ${guess ? 'guess' : ''}`, href, title},
       icon(rating), el.b(null, name), el.span({class: 'number'}, detail));
 }
 
@@ -96,17 +105,15 @@ function icon({tone, icon: symbol, label}) {
 }
 
 function restButton(name, rest, isExpanded) {
-  const {expanded} = state.filter;
-  const toggle = () => setFilter('expanded', isExpanded ? expanded.filter(each => each !== name) : [...expanded, name]);
-  return el.button({type: 'button', class: 'box', 'aria-expanded': String(isExpanded), onClick: toggle},
+  return el.button({type: 'button', class: 'box', 'aria-expanded': String(isExpanded), onClick: () => toggleExpanded(name)},
       el.b(null, `${isExpanded ? 'Hide' : 'Show'} ${number(rest.length)} more`),
       [...Map.groupBy(rest, each => each.rating)].map(([rating, group]) => el.span({class: 'number'}, icon(rating), ` ${number(group.length)}`)));
 }
 
 /** Draws a curve from the middle of each box to the middle of the other edge. All boxes have the same height, so nothing is measured. */
 function lines(boxes) {
-  return el.div({class: 'lines', 'aria-hidden': 'true'}, el.svg({viewBox: '0 0 100 100', preserveAspectRatio: 'none'}, boxes.map(({rating, isGuess}, i) => {
+  return el.div({class: 'lines', 'aria-hidden': 'true'}, el.svg({viewBox: '0 0 100 100', preserveAspectRatio: 'none'}, boxes.map(({rating, guess}, i) => {
     const y = 100 * (i + 0.5) / boxes.length;
-    return el.path({class: `${rating.tone}-text ${isGuess ? 'guess' : ''}`, d: `M0 ${y}H8C50 ${y} 45 50 88 50H100`});
+    return el.path({class: `${rating.tone}-text ${guess ? 'guess' : ''}`, d: `M0 ${y}H8C50 ${y} 45 50 88 50H100`});
   })));
 }

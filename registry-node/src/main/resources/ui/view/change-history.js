@@ -1,11 +1,11 @@
 // The stored history of all namespaces, a service or an instance. Unlike the recent events, it is replicated and survives restarts.
 import {el} from '../dom.js';
-import {dateTime, enumName, number, reason, timeZone} from '../format.js';
+import {crashReason, dateTime, enumName, number, reason, timeZone} from '../format.js';
 import {mayDiscover, mayReadHistory} from '../permissions.js';
-import {changeHistoryPath} from '../polling.js';
+import {changeHistoryPath, isTimeRangeEmpty} from '../polling.js';
 import {changed, resource, state} from '../state.js';
 import {historyDeniedNote} from './access.js';
-import {badge, dash, endpointText, eventsHeader, filterField, instanceLink, section, serviceLink, table} from './components.js';
+import {badge, dash, endpointText, eventsHeader, filterField, filterTime, instanceLink, section, serviceLink, table} from './components.js';
 
 const TONES = {REGISTERED: 'good', RECOVERED: 'good', LAPSED: 'bad', EXPIRED: 'bad', HELD: 'warn', OVERRIDDEN: 'accent'};
 /** Explains the changes that the registry stores without a description. */
@@ -33,12 +33,15 @@ export function filteredHistory(control) {
 function filters() {
   return [
     state.route.page !== 'instance' && filterField('zone', 'In zone', 'Exact name', 'text'),
-    filterField('from', `From (${timeZone()})`, '', 'datetime-local'),
-    filterField('until', `Until (${timeZone()})`, '', 'datetime-local'),
+    filterTime('from', `From (${timeZone()})`),
+    filterTime('until', `Until (${timeZone()})`),
   ];
 }
 
 function changes() {
+  if (isTimeRangeEmpty()) {
+    return el.p({class: 'notice warn'}, '“From” is later than “Until”. Choose an earlier start or a later end.');
+  }
   const {value, error} = resource('changeHistory');
   return [
     error ? el.p({class: 'notice warn'}, `Failed to load the history: ${error}`) : null,
@@ -50,6 +53,9 @@ function changes() {
 /** Returns a sentence about the latest change if that change removed an instance, and otherwise ''. */
 export function removalSentence(subject) {
   const last = isLoaded() && !isFiltered() && state.filter.historyPages.length === 0 ? resource('changeHistory').value?.entries[0] : undefined;
+  if (last?.crashed) {
+    return ` ${subject} crashed at ${when(last)}${crashReason(last.detail) && `: ${crashReason(last.detail)}`}.`;
+  }
   return last && ['EXPIRED', 'DEREGISTERED'].includes(kind(last))
       ? ` ${subject} was ${reason(last.reason)}${actorOf(last) ? ` by ${actorOf(last)}` : ''} (${when(last)}).`
       : '';
@@ -82,11 +88,15 @@ function row(entry) {
       page !== 'instance' && el.th({scope: 'row', class: 'name'}, instanceLink(key)),
       el.td(null, entry.zone || dash()),
       el.td({class: 'name past-address'}, entry.endpoint ? endpointText(entry.endpoint) : dash()),
-      el.td(null, badge(reason(entry.reason), TONES[kind(entry)])),
-      el.td({class: 'wrap detail'}, HOLD_DETAILS.get(entry.detail) || entry.detail || DEFAULT_DETAILS[kind(entry)] || dash()),
+      el.td(null, entry.crashed ? badge('crashed', 'bad') : badge(reason(entry.reason), TONES[kind(entry)])),
+      el.td({class: 'wrap detail'}, details(entry) || dash()),
       el.td({class: 'actor', title: entry.user ? `Authorized as ${entry.caller}` : undefined},
           actorOf(entry) || 'the registry', el.span({class: 'dim'}, entry.address ? ` from ${entry.address}` : '')),
       el.td({class: 'number right dim optional'}, number(entry.revision)));
+}
+
+function details(entry) {
+  return entry.crashed ? crashReason(entry.detail) : HOLD_DETAILS.get(entry.detail) || entry.detail || DEFAULT_DETAILS[kind(entry)];
 }
 
 function pageButtons(nextToken) {

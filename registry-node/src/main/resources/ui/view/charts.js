@@ -1,6 +1,8 @@
 // Charts of the last hour: the metrics that the connected node has recorded, and the losses in the replicated history.
+import {reportedAge} from '../clock.js';
 import {el} from '../dom.js';
 import {duration, hourAndMinute, number, timeZone} from '../format.js';
+import {missingPermission} from '../permissions.js';
 import {resource, wallNow} from '../state.js';
 
 const HOUR_MILLIS = 3_600_000;
@@ -24,18 +26,23 @@ export function overviewCharts({minutes}) {
   const losses = minutes.map(minute => ({...minute, age_millis: wallNow() - minute.at_unix_millis - 60_000, duration_millis: 60_000}));
   const none = {age_millis: 0, duration_millis: 0, lost: 0, resolved: 0};
   return el.section({key: 'charts', 'aria-label': 'Last hour'}, el.h2(null, 'Last hour'),
-      el.div({class: 'charts large'}, chart(LOSSES, losses.length > 0 ? losses : [none]), chart(CHARTS[0], resource('metrics').value?.points ?? [])));
+      el.div({class: 'charts large'}, chart(LOSSES, losses.length > 0 ? losses : [none]),
+          !missingPermission('DISCOVER', '*', '*') && chart(CHARTS[0], metricPoints()))); // it counts the whole cluster
+}
+
+function metricPoints() {
+  return (resource('metrics').value?.points ?? []).map(point => ({...point, age_millis: reportedAge('metrics', point.age_millis)}));
 }
 
 export function charts() {
   const {value, error} = resource('metrics');
-  const points = value?.points ?? [];
+  const points = metricPoints();
   return el.section({'aria-label': 'Last hour'},
-      el.h2(null, 'Last hour', el.span({class: 'heading-note dim'}, error ? `Failed to load metrics: ${error}` : value && source(value))),
+      el.h2(null, 'Last hour', el.span({class: 'heading-note dim'}, error ? `Failed to load metrics: ${error}` : value && source(value.node_id, points))),
       el.div({class: 'charts'}, CHARTS.map(each => chart(each, points))));
 }
 
-function source({node_id: node, points}) {
+function source(node, points) {
   if (points.length === 0) {
     return `${node} has not recorded any metrics yet`;
   }

@@ -2,12 +2,12 @@
 import {ORIGIN} from '../api.js';
 import {el} from '../dom.js';
 import {duration, number, plural} from '../format.js';
-import {mayDiscover} from '../permissions.js';
+import {mayDiscover, missingPermission} from '../permissions.js';
 import {votersMissing} from '../quorum.js';
 import {to} from '../route.js';
 import {hasLoaded, originOf, resource, state} from '../state.js';
 import {charts} from './charts.js';
-import {badge, dash, empty, sorted, table} from './components.js';
+import {badge, chip, dash, empty, sorted, table} from './components.js';
 
 /** A node that lags by more than this many log entries is highlighted. A smaller lag is normal. */
 const MAX_NORMAL_LAG = 1_000;
@@ -19,9 +19,14 @@ export function clusterPage() {
   return el.section(null,
       el.header({class: 'page'}, el.h1({tabindex: -1}, 'Cluster'), members ? el.span({class: 'dim'}, members.header.cluster_id) : null),
       membersError && !connection.allUnreachable ? el.p({class: 'notice bad'}, `Failed to load the members: ${membersError}`) : null,
-      isLoaded
-          ? [tiles(members.members), charts(), nodes(members.members), readReplicas(members.members), namespaces()]
-          : empty('Loading the cluster status…'));
+      isLoaded ? content(members.members) : empty('Loading the cluster status…'));
+}
+
+/** If the members cannot be reloaded, their last status says nothing about the present. */
+function content(members) {
+  return state.membersError
+      ? [el.dl({class: 'tiles'}, ['Leader', 'Members', 'State'].map(label => tile(label, 'unknown', 'the status cannot be loaded'))), charts(), lastKnownNodes(members)]
+      : [tiles(members), charts(), nodes(members), readReplicas(members), namespaces()];
 }
 
 function tiles(members) {
@@ -38,7 +43,7 @@ function tiles(members) {
       tile('Members', `${members.length - unhealthy} of ${members.length}`, unhealthy === 0 ? 'all reachable' : unhealthyDetail(members, down, stalled),
           unhealthy === 0 ? '' : hasMajority ? 'warn' : 'bad'),
       tile('State', ...consistency(members)),
-      tile('Instances', number(newest.instances), `in ${plural(newest.services, 'service')}`),
+      tile('Instances', number(newest.instances), `in ${plural(newest.services, 'service')}${missingPermission('DISCOVER', '*', '*') && ' of the whole cluster'}`),
       tile('Access control', ...accessControl(statuses)));
 }
 
@@ -99,6 +104,9 @@ function consistency(members) {
 
 /** Describes the problems of the registry's own nodes. */
 export function nodeProblems() {
+  if (state.membersError) {
+    return ['the status of the nodes cannot be loaded'];
+  }
   const members = state.members?.members ?? [];
   const {replicas, shortage} = replicaSet(members);
   const notReady = replicas.filter(each => !each.ready).length;
@@ -136,8 +144,13 @@ function nodes(members) {
   return el.section(null, el.h2(null, 'Nodes'), table(NODE_COLUMNS, rows, {label: 'Members'}));
 }
 
-function nodeRow(member, commitIndex, hasMajority, isStalled) {
-  const {status} = member;
+function lastKnownNodes(members) {
+  const rows = members.map(member => el.tr({key: member.node_id}, nodeCells(member), el.td(null, chip('UNKNOWN'))));
+  return el.section(null, el.h2(null, 'Nodes'), table(['Node', 'HTTP address', 'Status'], rows, {label: 'Members'}));
+}
+
+/** Returns the cells with the name and the address of a node. */
+function nodeCells(member) {
   const origin = member.http_address === '' ? null : originOf(member);
   const node = el.th({scope: 'row'},
       origin === null || origin === ORIGIN
@@ -145,7 +158,12 @@ function nodeRow(member, commitIndex, hasMajority, isStalled) {
           : el.a({href: `${origin}/ui/`, rel: 'noreferrer', title: 'Open the UI on this node'}, member.node_id),
       origin === ORIGIN ? badge('this node', 'accent', 'This node served the page and receives its writes.') : null,
       member.voter ? null : badge('non-voter'));
-  const address = el.td({class: 'mono dim minor'}, member.http_address || 'none');
+  return [node, el.td({class: 'mono dim minor'}, member.http_address || 'none')];
+}
+
+function nodeRow(member, commitIndex, hasMajority, isStalled) {
+  const {status} = member;
+  const [node, address] = nodeCells(member);
   if (!status) {
     return el.tr({key: member.node_id, class: 'unreachable'}, node, address, el.td(null, dash()), el.td({colspan: 7}, el.span({class: 'bad-text'}, '✕ unreachable')));
   }

@@ -1,8 +1,9 @@
 // Components that several pages share.
+import {wallTimeOf} from '../clock.js';
 import {el} from '../dom.js';
-import {dateTime, duration, isWebAddress, number, plural, reason, status} from '../format.js';
+import {dateTime, duration, isWebAddress, number, plural, reason, status, withOffset, withoutOffset} from '../format.js';
 import {isEnforced} from '../permissions.js';
-import {currentWith, to, toTab} from '../route.js';
+import {currentWith, paramsWith, to, toTab} from '../route.js';
 import {PAGE_ROWS, changed, originOf, registryNow, remotes, resource, state, wallNow} from '../state.js';
 
 /** The [tone, icon, tooltip] of each instance, check and mirror status. The icon distinguishes them without relying on color. */
@@ -21,6 +22,7 @@ const STATUS_STYLES = {
   CRITICAL: ['critical', '✕'],
   FRESH: ['good', '●'],
   STALE: ['warn', '▲', 'The mirror is older than federation.stale-after, or its age is unknown. It is still served.'],
+  UNKNOWN: ['quiet', '?', 'This page cannot load the current state.'],
   SYNCING: ['info', '◔', 'The mirror has never been synchronized, so it cannot be read.'],
 };
 
@@ -96,31 +98,53 @@ export function healthCells(counts) {
 
 /** Returns the counts by status as toggle buttons that filter the list. */
 export function statusFilter(statuses) {
-  const {status: selected} = state.filter;
+  const selected = `EFFECTIVE_STATUS_${state.filter.status}`;
   return el.span({class: 'chips', role: 'group', 'aria-label': 'Filter by status'},
       STATUSES.filter(each => statuses[each] || each === selected).map(each => el.button({
         type: 'button',
         class: 'chip-button',
         'aria-pressed': String(each === selected),
-        onClick: () => setFilter('status', each === selected ? '' : each),
+        onClick: () => setFilter('status', each === selected ? '' : each.replace('EFFECTIVE_STATUS_', '')),
       }, statusChip(each, statuses[each] ?? 0))));
 }
 
+/** Formats a wall-clock time relative to now. If `atMost` is set, the event may have been earlier. All ages on the pages come from here. */
+export function age(unixMillis, {atMost = false, note = ''} = {}) {
+  const elapsed = wallNow() - unixMillis;
+  const title = [note, `${atMost ? 'At or before ' : ''}${dateTime(new Date(Number(unixMillis)))}`].filter(Boolean).join(': ');
+  return el.span({class: 'ago', title}, atMost ? '≥ ' : '', elapsed < 1_000 && !atMost ? 'just now' : `${duration(elapsed)} ago`);
+}
+
 /** Formats a registry time relative to now. */
-export function ago(millis, title = `Registry time ${millis} ms`) {
-  const elapsed = registryNow() - Number(millis);
-  return el.span({title}, elapsed < 1_000 ? 'just now' : `${duration(elapsed)} ago`);
+export function ago(registryMillis, note) {
+  const {at, atMost} = wallTimeOf(Number(registryMillis));
+  return age(at, {atMost, note});
 }
 
 /** Formats a wall-clock time with its age. */
 export function pointInTime(unixMillis) {
-  return el.span({class: 'number'}, dateTime(new Date(Number(unixMillis))), el.span({class: 'dim'}, ` (${duration(wallNow() - unixMillis)} ago)`));
+  return el.span({class: 'number'}, dateTime(new Date(Number(unixMillis))), el.span({class: 'dim'}, ' (', age(unixMillis), ')'));
 }
 
 /** Describes the last change of an instance or a service. For a service, that may be the removal of an instance. */
-export function lastChange({reason: value, modified_at_millis: modifiedAt, removal}) {
-  const when = removal ? el.span({title: dateTime(new Date(removal.at_unix_millis))}, `${duration(wallNow() - removal.at_unix_millis)} ago`) : ago(modifiedAt);
-  return el.span({class: 'nowrap'}, reason(removal?.reason ?? value), el.span({class: 'dim'}, ' ', when));
+export function lastChange({reason: value, modified_at_millis: modifiedAt, modified_at_unix_millis: storedAt, removal}) {
+  const at = removal?.at_unix_millis ?? storedAt;
+  return el.span({class: 'nowrap'}, removal?.crashed ? 'crashed' : reason(removal?.reason ?? value), el.span({class: 'dim'}, ' ', at ? age(at) : ago(modifiedAt)));
+}
+
+/** Returns a badge for each exclusive tag that an instance holds. */
+export function holderBadges({tags, exclusive_tags: claimed = []}) {
+  return claimed.filter(tag => tags.includes(tag)).map(tag => badge(`★ ${tag}`, 'accent', `This instance holds the exclusive tag ${tag}.`));
+}
+
+/** Returns the badges of all tags of an instance. The exclusive ones come first, including those that it only claims. */
+export function tagBadges(spec) {
+  const {tags, exclusive_tags: claimed = []} = spec;
+  return [
+    ...holderBadges(spec),
+    ...claimed.filter(tag => !tags.includes(tag)).map(tag => badge(`claims ${tag}`, 'quiet', `This instance does not hold the exclusive tag ${tag}.`)),
+    ...tags.filter(tag => !claimed.includes(tag)).map(tag => badge(tag)),
+  ];
 }
 
 /** Returns the remaining time of a lease, which counts down between two polls. */
@@ -185,14 +209,16 @@ export function eventsHeader() {
 /** Returns a table that shows only its first rows until the user expands it. `footer` follows the whole table. */
 export function collapsible(label, columns, items, toRow, footer = null) {
   const isCollapsed = items.length > COLLAPSED_ROWS && !state.filter.expanded.includes(label);
-  const expand = () => {
-    state.filter.expanded = [...state.filter.expanded, label];
-    changed();
-  };
   return [
     table(columns, (isCollapsed ? items.slice(0, COLLAPSED_ROWS) : items).map(toRow), {label}),
-    isCollapsed ? el.p({class: 'more'}, el.button({type: 'button', 'aria-label': `Show more: ${label}`, onClick: expand}, 'Show more')) : footer,
+    isCollapsed ? el.p({class: 'more'}, el.button({type: 'button', 'aria-label': `Show more: ${label}`, onClick: () => toggleExpanded(label)}, 'Show more')) : footer,
   ];
+}
+
+export function toggleExpanded(name) {
+  const {expanded} = state.filter;
+  state.filter.expanded = expanded.includes(name) ? expanded.filter(each => each !== name) : [...expanded, name];
+  changed();
 }
 
 /** Returns the rows of the items that are currently shown. */
@@ -234,12 +260,21 @@ export function selectField(label, name, options, selected) {
 export function filterField(name, label, placeholder, type = 'search') {
   return field(label, el.input({
     type,
-    max: type === 'datetime-local' ? '9999-12-31T23:59' : undefined, // otherwise the year takes six digits
     value: state.filter[name],
     placeholder,
     spellcheck: false,
     autocomplete: 'off',
     onInput: event => setFilter(name, event.target.value),
+  }));
+}
+
+/** Returns a field for a date and time in the displayed time zone that is bound to `state.filter[name]`. */
+export function filterTime(name, label) {
+  return field(label, el.input({
+    type: 'datetime-local',
+    max: '9999-12-31T23:59', // otherwise the year takes six digits
+    value: withoutOffset(state.filter[name]),
+    onInput: event => setFilter(name, withOffset(event.target.value)),
   }));
 }
 
@@ -257,7 +292,10 @@ export function unhealthyCheckbox() {
       el.input({type: 'checkbox', checked: state.filter.unhealthy, onChange: event => setFilter('unhealthy', event.target.checked)}), 'Unhealthy only');
 }
 
+/** Changes a filter, and keeps it in the URL. */
 export function setFilter(name, value) {
+  state.route.params = paramsWith(name, value);
+  history.replaceState(null, '', currentWith(state.route.params));
   state.filter[name] = value;
   state.filter.historyPages = []; // A page token is valid only for its own filter.
   state.rows = PAGE_ROWS;

@@ -1,11 +1,12 @@
 // The clients that watch a service or have recently read it, on any node.
+import {isOutdated, reportedAge} from '../clock.js';
 import {el} from '../dom.js';
 import {duration, enumName, number} from '../format.js';
 import {mayReadHistory} from '../permissions.js';
 import {toWith} from '../route.js';
-import {resource} from '../state.js';
+import {resource, wallNow} from '../state.js';
 import {historyDeniedNote} from './access.js';
-import {badge, collapsible, dash, section, withResource} from './components.js';
+import {age, badge, collapsible, dash, section, withResource} from './components.js';
 import {servicesOnHost} from './hosts.js';
 import {moreResults} from './search.js';
 
@@ -54,6 +55,8 @@ function row({reported_service: reported, caller, address, protocol, cluster, op
       el.td({class: 'name'}, caller),
       el.td(null, address ? el.a({href: toWith({host: address}, 'hosts'), class: 'mono'}, address) : dash()),
       el.td(null, PROTOCOLS[protocol] ?? protocol, cluster ? badge(`mirror of ${cluster}`) : null),
-      el.td({class: 'number'}, watches > 0 ? badge(watches > 1 ? `watching (${number(watches)})` : 'watching', 'accent') : `${duration(Number(idle))} ago`),
+      el.td({class: 'number'}, watches > 0 && !isOutdated('consumers')
+          ? badge(watches > 1 ? `watching (${number(watches)})` : 'watching', 'accent')
+          : age(wallNow() - reportedAge('consumers', idle))),
       el.td({class: 'dim'}, nodes.join(', ')));
 }

@@ -1,11 +1,11 @@
 // The events page: recent instance changes and cluster events.
 import {el} from '../dom.js';
-import {REASONS, dateTime, number, reason} from '../format.js';
-import {MAX_EVENTS} from '../history.js';
+import {REASONS, crashReason, dateTime, number, reason} from '../format.js';
+import {MAX_EVENTS, matchesName} from '../history.js';
 import {to, toWith} from '../route.js';
-import {PAGE_ROWS, changed, state} from '../state.js';
+import {PAGE_ROWS, changed, resource, state, wallNow} from '../state.js';
 import {deniedNotice, partialNote} from './access.js';
-import {badge, collapsible, empty, eventsHeader, filterField, filterSelect, instanceLink, matches, namespaceField, registrationHint, statusChip,
+import {badge, collapsible, empty, eventsHeader, filterField, filterSelect, instanceLink, namespaceField, registrationHint, statusChip,
   table} from './components.js';
 import {massExpiryExtent} from './losses.js';
 
@@ -28,7 +28,7 @@ export function eventsPage() {
   const rows = (state.history?.rows ?? []).filter(isShown);
   return el.section(null,
       eventsHeader(),
-      el.div({class: 'tools'}, namespaceField(), filterField('service', 'Service', 'Name contains…'), filterField('instance', 'Instance', 'ID contains…'),
+      el.div({class: 'tools'}, namespaceField(), filterField('service', 'Service', 'Part, or "whole name"'), filterField('instance', 'Instance', 'Part, or "whole ID"'),
           filterSelect('reason', 'Type', TYPES), filterSelect('within', 'Time range', TIME_RANGES)),
       state.historyError ? el.p({class: 'notice warn'}, `Failed to load events: ${state.historyError}`) : null,
       deniedNotice('DISCOVER'),
@@ -60,18 +60,18 @@ function list(rows) {
   return service || instance || type || within ? empty('No events match the filter.') : empty(el.p(null, 'No events yet.'), registrationHint());
 }
 
-/** Applies the filter to cluster events. Instance changes are already filtered by the node. */
-function isShown({event, at}) {
-  if (!event) {
-    return true;
-  }
+/** Applies the filter to cluster events. The node filters the instance changes, but only by parts of their names. */
+function isShown({change, event, at}) {
   const {service, instance, reason: type, within} = state.filter;
+  if (change) {
+    return matchesName(service, change.key.service) && matchesName(instance, change.key.instance_id);
+  }
   const [namespace, held] = event.held_service === '' ? [state.route.namespace, ''] : event.held_service.split('/');
   return (type === '' || type === 'cluster' || (type === 'HELD' && held !== '') || (type === 'LAPSED' && event.mass_expiry))
       && namespace === state.route.namespace
-      && (service.trim() === '' || (held !== '' && matches(service, held)))
+      && (service.trim() === '' || (held !== '' && matchesName(service, held)))
       && instance.trim() === ''
-      && (within === '' || at >= Date.now() - Number(within));
+      && (within === '' || at >= wallNow() - Number(within));
 }
 
 function row({change, event, at, atMost}) {
@@ -86,8 +86,16 @@ function changeRow(when, change) {
       el.th({scope: 'row', class: 'clip wide', title: `${service} / ${id}`},
           el.a({href: to('services', namespace, service)}, service), el.span({class: 'dim'}, ' / '), instanceLink(change.key)),
       el.td(null, transition(change)),
-      el.td(null, change.reason === 'CHANGE_REASON_HELD' && !change.held ? 'self-preservation ended' : reason(change.reason)),
+      details(change),
       el.td({class: 'number right dim minor'}, number(change.revision)));
+}
+
+function details({key, revision, reason: value, held}) {
+  const crash = resource('crashes').value?.crashes.find(each => each.revision === Number(revision) && each.service === key.service && each.instance_id === key.instance_id);
+  if (crash) {
+    return el.td({class: 'name'}, el.b({class: 'bad-text'}, 'crashed'), crashReason(crash.detail) && `: ${crashReason(crash.detail)}`);
+  }
+  return el.td(null, value === 'CHANGE_REASON_HELD' && !held ? 'self-preservation ended' : reason(value));
 }
 
 function clusterRow(when, event) {

@@ -1,7 +1,8 @@
 // The federation page, which lists the links to remote clusters, and the notices about them that other pages show.
+import {isOutdated, reportedAge} from '../clock.js';
 import {el} from '../dom.js';
 import {duration, enumName, number, plural} from '../format.js';
-import {mayDiscover} from '../permissions.js';
+import {mayDiscover, missingPermission} from '../permissions.js';
 import {to, toWith} from '../route.js';
 import {homeOf, remotes, resource, state} from '../state.js';
 import {acrossNamespaces} from './access.js';
@@ -67,7 +68,19 @@ function mirrors() {
   return remotes().flatMap(each => each.mirrors.map(mirror => ({...mirror, remote: each.remote.name})));
 }
 
-const stateOf = mirror => enumName(mirror.state, 'MIRROR_STATE_');
+/** A mirror that was fresh may have become stale since its state was last loaded. */
+function stateOf(mirror) {
+  const reported = enumName(mirror.state, 'MIRROR_STATE_');
+  return reported === 'FRESH' && isOutdated('remotes') ? 'UNKNOWN' : reported;
+}
+
+/** Returns the number of instances in the mirrors. It is omitted if it would include instances that the user may not see. */
+function instanceCount(own, suffix = '') {
+  return own.some(mirror => missingPermission('DISCOVER', '*', mirror.namespace))
+      ? el.span({class: 'dim', title: 'You may see only some of the mirrored services.'}, 'not permitted')
+      : number(own.reduce((sum, mirror) => sum + mirror.instances, 0)) + suffix;
+}
+
 const nameOf = mirror => `${mirror.remote}/${mirror.namespace}`;
 
 function links({header, remotes: all}) {
@@ -88,14 +101,13 @@ function links({header, remotes: all}) {
 }
 
 function remoteRow({remote, mirrors: own}, index) {
-  const instances = number(own.reduce((sum, mirror) => sum + mirror.instances, 0));
   return el.tr({key: remote.name},
       el.th({scope: 'row'}, remote.name, badge(remote.tls ? 'TLS' : 'plaintext')),
       el.td({class: 'number right', title: `Priority ${remote.priority}`}, index + 1),
       el.td({class: 'wrap mono'}, remote.addresses.join(', ')),
       namespacesCell(remote.namespaces, namespace => toMirror(remote.name, namespace)),
       namespacesCell(remote.home_namespaces, namespace => to('services', namespace)),
-      el.td({class: 'number right'}, remote.max_instances > 0 ? `${instances} of at most ${number(remote.max_instances)}` : instances));
+      el.td({class: 'number right'}, instanceCount(own, remote.max_instances > 0 ? ` of at most ${number(remote.max_instances)}` : '')));
 }
 
 function namespacesCell(namespaces, toHref) {
@@ -110,9 +122,9 @@ function mirrorRow(mirror) {
           el.a({href: toMirror(mirror.remote, mirror.namespace)}, nameOf(mirror))),
       el.td(null, chip(stateOf(mirror))),
       el.td({class: `number right ${stateOf(mirror) === 'STALE' ? 'warn-text' : ''}`},
-          !isSynchronized ? dash() : mirror.age_millis === undefined ? 'unknown' : duration(Number(mirror.age_millis))),
+          !isSynchronized ? dash() : mirror.age_millis === undefined ? 'unknown' : duration(reportedAge('remotes', mirror.age_millis))),
       el.td({class: 'number right minor'}, mirror.round_trip_millis === undefined ? dash() : `${number(mirror.round_trip_millis)} ms`),
-      el.td({class: 'number right'}, isSynchronized ? number(mirror.instances) : dash()),
+      el.td({class: 'number right'}, isSynchronized ? instanceCount([mirror]) : dash()),
       el.td({class: 'mono minor'}, mirror.address || dash()),
       el.td({class: 'wrap'}, mirror.error_message
           ? el.span(null, el.b({class: 'bad-text'}, `${ERRORS[enumName(mirror.error, 'MIRROR_ERROR_')] ?? 'Error'}: `), mirror.error_message)

@@ -1,11 +1,12 @@
 // The page of one instance: its status, lease, endpoints, health checks and metadata.
 import {el} from '../dom.js';
 import {duration, enumName, number} from '../format.js';
-import {to, toWith} from '../route.js';
+import {to, toEvents} from '../route.js';
 import {state} from '../state.js';
 import {deniedNotice, readOnlyNote} from './access.js';
 import {historySection, removalSentence} from './change-history.js';
-import {ago, badge, chip, empty, endpointText, lastChange, leaseRemaining, selfPreservationBadge, shownStatus, statusChip, table} from './components.js';
+import {ago, badge, chip, empty, endpointText, holderBadges, lastChange, leaseRemaining, selfPreservationBadge, shownStatus, statusChip,
+  table} from './components.js';
 import {instanceButtons, overrideNotice} from './drains.js';
 import {explanationSection} from './explanation.js';
 import {weightButton} from './weights.js';
@@ -17,9 +18,10 @@ export function instancePage() {
       el.nav({class: 'crumbs', 'aria-label': 'Breadcrumb'}, el.a({href: to('services', namespace)}, 'Services'), ' / ',
           el.span({class: 'dim'}, namespace), ' / ', el.a({href: to('services', namespace, service)}, service)),
       el.header({class: 'page'}, el.h1({tabindex: -1, class: 'mono'}, instanceId), instance ? statusChip(shownStatus(instance)) : null,
+          instance && holderBadges(instance.spec),
           instance?.held ? selfPreservationBadge() : null,
           instance ? el.span({class: 'actions end'},
-              el.a({class: 'button', href: toWith({service, instance: instanceId}, 'events', namespace)}, 'View events'), instanceButtons(instance)) : null),
+              el.a({class: 'button', href: toEvents(instance.spec.key)}, 'View events'), instanceButtons(instance)) : null),
       readOnlyNote(service),
       instance ? details(instance) : deniedNotice('DISCOVER', service) ?? empty(state.catalog === null
           ? 'Loading the instance…'

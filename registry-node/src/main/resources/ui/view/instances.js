@@ -5,8 +5,8 @@ import {percent, plural, reason} from '../format.js';
 import {MAX_LEASES} from '../polling.js';
 import {sharesOf} from '../shares.js';
 import {state} from '../state.js';
-import {ago, badge, checkBadges, dash, empty, endpointText, filterField, instanceLink, leaseRemaining, matches, moreButton, shownStatus, shownStatuses, sorted,
-  statusChip, statusFilter, table, visibleRows} from './components.js';
+import {ago, checkBadges, dash, empty, endpointText, filterField, holderBadges, instanceLink, leaseRemaining, matches, moreButton, shownStatus,
+  shownStatuses, sorted, statusChip, statusFilter, table, tagBadges, visibleRows} from './components.js';
 import {instanceButtons, overrideBadge} from './drains.js';
 import {grouping, metadataValue} from './rollout.js';
 import {weightText} from './weights.js';
@@ -29,7 +29,7 @@ export function instanceTable(service) {
 function isShown(instance) {
   const {spec} = instance;
   const {filter} = state;
-  return (filter.status === '' || shownStatus(instance) === filter.status) && (filter.text === '' || matches(filter.text, spec.key.instance_id, spec.zone,
+  return (filter.status === '' || shownStatus(instance) === `EFFECTIVE_STATUS_${filter.status}`) && (filter.text === '' || matches(filter.text, spec.key.instance_id, spec.zone,
       ...spec.endpoints.map(each => each.uri), ...spec.tags, ...Object.entries(spec.metadata).map(entry => entry.join('='))));
 }
 
@@ -39,14 +39,14 @@ function columnsOf(service, shares, key) {
   return [
     {text: 'Instance', class: 'name', by: ({spec}) => spec.key.instance_id, cell: ({spec}) => instanceLink(spec.key)},
     {text: 'Status', class: 'flow', by: shownStatus,
-      cell: each => [statusChip(shownStatus(each)), each.override && overrideBadge(each.override), failingChecks(each)]},
+      cell: each => [statusChip(shownStatus(each)), holderBadges(each.spec), each.override && overrideBadge(each.override), failingChecks(each)]},
     {text: 'Address', class: 'name address', by: ({spec}) => spec.endpoints[0]?.uri, cell: addresses},
     {text: 'Zone', by: ({spec}) => spec.zone || undefined, cell: ({spec}) => spec.zone || dash()},
     key && {text: key, class: 'brief', by: each => metadataValue(each, key),
       cell: each => el.span({title: metadataValue(each, key)}, metadataValue(each, key) ?? dash())},
     {text: 'Weight', class: 'number right flow', by: ({spec}) => spec.weight, cell: weightText},
     {text: 'Share', class: 'number right', by: shareOf, cell: each => (shareOf(each) > 0 ? percent(shareOf(each)) : dash())},
-    service.tags.length > 0 && {text: 'Tags', class: 'brief optional', cell: ({spec}) => el.span({title: spec.tags.join(', ')}, spec.tags.slice(0, 6).map(tag => badge(tag)))},
+    service.tags.length > 0 && {text: 'Tags', class: 'brief optional', cell: ({spec}) => el.span({title: spec.tags.join(', ')}, tagBadges(spec).slice(0, 6))},
     {text: 'Lease', class: 'optional', by: ({spec}) => state.leases.byId.get(spec.key.instance_id)?.remainingMillis ?? undefined, cell: leaseRemaining},
     {text: 'Changed', class: 'optional', by: each => Number(each.modified_at_millis), descending: true, cell: each => ago(each.modified_at_millis, reason(each.reason))},
     {text: '', class: 'right actions flow', cell: instanceButtons},

@@ -4,7 +4,6 @@ import {duration, number, plural} from '../format.js';
 import {isOwnedByApplySet} from '../ownership.js';
 import {missingPermission} from '../permissions.js';
 import {lockListPath} from '../polling.js';
-import {currentWith} from '../route.js';
 import {resource, state} from '../state.js';
 import {toEditable} from '../values.js';
 import {deniedNotice, partialNote} from './access.js';
@@ -75,16 +74,12 @@ function prefixField() {
     maxlength: 512,
     spellcheck: false,
     autocomplete: 'off',
-    onInput: ({target: {value}}) => {
-      state.route.params = prefixParams(value); // A page token is valid only for its own prefix.
-      history.replaceState(null, '', currentWith(state.route.params));
-      setFilter('text', value);
-    },
+    onInput: event => setFilter('text', event.target.value),
   }));
 }
 
-function prefixParams(prefix = state.filter.text) {
-  return prefix === '' ? {} : {q: prefix};
+function prefixParams() {
+  return state.filter.text === '' ? {} : {q: state.filter.text};
 }
 
 function list({title, columns, items, row, none}, response) {

@@ -1,10 +1,12 @@
 // The read-only pages of a mirror: the services of one namespace in a remote cluster, and the instances of one of them.
+import {isOutdated, reportedAge} from '../clock.js';
 import {el} from '../dom.js';
 import {duration} from '../format.js';
 import {to} from '../route.js';
 import {hasLoaded, state} from '../state.js';
 import {deniedNotice, partialNote} from './access.js';
-import {badge, chip, dash, empty, endpointText, healthCells, pageLinks, selfPreservationBadge, shownStatus, statusChip, table, withResource} from './components.js';
+import {badge, chip, dash, empty, endpointText, healthCells, pageLinks, selfPreservationBadge, shownStatus, statusChip, table, tagBadges,
+  withResource} from './components.js';
 import {consumersSection} from './consumers.js';
 import {toMirror} from './federation.js';
 
@@ -30,8 +32,8 @@ export function mirrorPage() {
 }
 
 function origin({cluster, stale, age_millis: age, age_unknown: isAgeUnknown}) {
-  return el.p({class: 'count origin'}, chip(stale ? 'STALE' : 'FRESH'), el.span({class: stale ? 'warn-text' : 'dim'},
-      ` The data from ${cluster} is ${isAgeUnknown || age === undefined ? 'of unknown age' : `${duration(Number(age))} old`}.`));
+  return el.p({class: 'count origin'}, chip(stale ? 'STALE' : isOutdated('mirror') ? 'UNKNOWN' : 'FRESH'), el.span({class: stale ? 'warn-text' : 'dim'},
+      ` The data from ${cluster} is ${isAgeUnknown || age === undefined ? 'of unknown age' : `${duration(reportedAge('mirror', age))} old`}.`));
 }
 
 function services({services: all}) {
@@ -54,7 +56,7 @@ function instanceRow({spec, status, held}) {
   const metadata = Object.entries(spec.metadata).map(entry => entry.join('=')).join(', ');
   return el.tr({key: spec.key.instance_id},
       el.th({scope: 'row', class: 'clip', title: [spec.key.instance_id, ...spec.tags].join(', ')},
-          el.span({class: 'mono'}, spec.key.instance_id), el.span({class: 'tags'}, spec.tags.map(tag => badge(tag)))),
+          el.span({class: 'mono'}, spec.key.instance_id), el.span({class: 'tags'}, tagBadges(spec))),
       el.td(null, statusChip(shownStatus({status, held})), held ? selfPreservationBadge() : null),
       el.td({class: 'clip', title: spec.endpoints.map(each => each.uri).join(', ')},
           spec.endpoints.length === 0 ? dash() : spec.endpoints.map(({uri}, i) => [i > 0 ? ', ' : '', endpointText(uri)])),

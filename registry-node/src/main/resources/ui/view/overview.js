@@ -5,7 +5,7 @@ import {hasFailures} from '../health.js';
 import {isEnforced, mayDiscover, mayOperate} from '../permissions.js';
 import {appliedOverridesPath} from '../polling.js';
 import {dataAge, isStale, outage} from '../quorum.js';
-import {to, toWith} from '../route.js';
+import {NO_ZONE, to, toWith} from '../route.js';
 import {hasLoaded, resource, state} from '../state.js';
 import {acrossNamespaces} from './access.js';
 import {overviewCharts} from './charts.js';
@@ -14,6 +14,7 @@ import {collapsible, dash, empty, healthCells, lastChange, pointInTime, registra
 import {consumerNames} from './consumer-summary.js';
 import {wideDrainButton} from './drains.js';
 import {holdsSection} from './holds.js';
+import {massExpiryCourse} from './losses.js';
 import {drainsSection} from './overrides.js';
 import {moreResults} from './search.js';
 import {exceededSharesSection} from './splits.js';
@@ -88,18 +89,18 @@ function findings(overview) {
   const failed = unavailable.services.filter(each => each.cause !== 'DRAINED');
   const exceeded = overview.exceeded_shares;
   const onlyHeld = (resource('holds').value ?? []).filter(each => each.live_instances === 0);
-  const instances = (count, text, status) => [el.a({href: toWith({q: `status:${status}`}, 'search')}, plural(count, 'instance')), count === 1 ? ' is ' : ' are ', text];
+  const instances = (count, text, status) => [statusLink(status, plural(count, 'instance')), count === 1 ? ' is ' : ' are ', text];
   return [
     unavailable.total > drained.length && ['bad', named('without a healthy instance', failed, unavailable.total - drained.length)],
     drained.length > 0 && ['bad', named('left without a healthy instance by a drain', drained, drained.length)],
     exceeded.total > 0 && ['warn', named('with a canary far above its share', exceeded.services, exceeded.total)],
     onlyHeld.length > 0 && ['warn', named('with only held instances', onlyHeld, onlyHeld.length), ' (every lease has expired)'],
     ...failedZones.slice(0, MAX_NAMED).map(({zone}) => ['warn', el.b(null, `Zone ${zone} has no live instance left`)]),
-    ...massExpiries.slice(0, MAX_NAMED).map(each => [lost > 0 ? 'warn' : 'quiet', el.b(null, each.summary), ', starting at ', pointInTime(each.first_at_unix_millis)]),
+    ...massExpiries.slice(0, MAX_NAMED).map(each => [each.still_lost > 0 ? 'warn' : 'quiet', el.b(null, each.summary), massExpiryCourse(each)]),
     massExpiries.length > MAX_NAMED && ['quiet', el.a({href: to('losses')}, 'Earlier mass expiries')],
     lost > 0 && ['warn', `${plural(withLosses.total, 'service')} lost `, el.a({href: to('losses')}, plural(lost, 'instance')),
       ` that ${lost === 1 ? 'has' : 'have'} not returned or been replaced`],
-    held > 0 && ['warn', `Self-preservation holds ${plural(held, 'expired instance')}`],
+    held > 0 && ['warn', 'Self-preservation holds ', statusLink('held', plural(held, 'expired instance'))],
     expired > held && ['warn', instances(expired - held, 'expired, and not yet removed', 'lapsed')],
     down > 0 && ['warn', instances(down, 'down', 'down')],
     warn > 0 && ['warn', instances(warn, 'reporting a warning', 'warn')],
@@ -111,6 +112,10 @@ function findings(overview) {
         unavailable.total + withLosses.total > 0 ? 'other service' : 'service')],
     start > 0 && ['quiet', `The history is full, and has no losses from before ${dateTime(new Date(start))}`],
   ].filter(Boolean);
+}
+
+function statusLink(status, text) {
+  return el.a({href: toWith({q: `status:${status}`}, 'search')}, text);
 }
 
 function named(condition, services, total, noun = 'service') {
@@ -130,7 +135,7 @@ function serviceList(title, note, {services, total}, columns, cells) {
 }
 
 function lostZones({lost_zones: names, lost_zone_count: count}) {
-  return el.td(null, names.map(name => name || 'no zone').join(', ') || dash(), count > names.length ? ` and ${count - names.length} more` : '');
+  return el.td(null, names.map(name => name || NO_ZONE).join(', ') || dash(), count > names.length ? ` and ${count - names.length} more` : '');
 }
 
 function zones({zones: rows, total}) {
@@ -140,10 +145,10 @@ function zones({zones: rows, total}) {
 
 function zoneRow(counts) {
   const {zone, lost, total} = counts;
-  const name = zone || 'no zone';
+  const name = zone || NO_ZONE;
   return el.tr({key: zone},
       el.th({scope: 'row', class: 'clip', title: zone}, total > 0 ? el.a({href: toWith({q: `zone:"${zone}"`}, 'search')}, name) : name),
       healthCells(counts),
       el.td(null, lost > 0 ? pointInTime(counts.lost_at_unix_millis) : dash()),
-      el.td({class: 'right actions'}, lost > 0 ? el.a({href: toWith({zone}, 'losses')}, 'Lost instances') : null, zone && wideDrainButton({zone})));
+      el.td({class: 'right actions'}, lost > 0 ? el.a({href: toWith({zone: name}, 'losses')}, 'Lost instances') : null, zone && wideDrainButton({zone})));
 }

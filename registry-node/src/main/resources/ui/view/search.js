@@ -2,11 +2,12 @@
 import {el} from '../dom.js';
 import {number, plural} from '../format.js';
 import {MAX_RESULTS, searchPath} from '../polling.js';
-import {currentWith, to} from '../route.js';
+import {to} from '../route.js';
 import {resource, state} from '../state.js';
 import {acrossNamespaces} from './access.js';
-import {badge, checkBadges, collapsible, dash, empty, endpointText, instanceLink, lastChange, serviceLink, setFilter, showMore, shownStatus, statusChip,
-  table, withResource} from './components.js';
+import {badge, checkBadges, collapsible, dash, empty, endpointText, holderBadges, instanceLink, lastChange, section, serviceLink, setFilter, showMore,
+  shownStatus, statusChip, table, withResource} from './components.js';
+import {lossColumns, lossRow} from './loss-table.js';
 
 const EXAMPLES = [
   ['payments canary', 'every word must occur in some field'],
@@ -15,7 +16,8 @@ const EXAMPLES = [
   ['host:"10.0.0.7"', 'quotes match the whole value'],
   ['address::8443', 'an address contains ":8443"'],
   ['meta:version=2.4', 'the metadata key "version" has a value that contains "2.4"'],
-  ['id: zone: namespace: status:', 'the other fields'],
+  ['status:held', 'or up, warn, starting, draining, "out of service", down, lapsed, removed, crashed, or the status of a check, such as critical'],
+  ['id: zone: namespace:', 'the other fields'],
 ];
 
 export function searchPage() {
@@ -28,10 +30,7 @@ export function searchPage() {
         maxlength: 512,
         spellcheck: false,
         autocomplete: 'off',
-        onInput: ({target: {value}}) => {
-          setFilter('text', value);
-          history.replaceState(null, '', currentWith(value === '' ? {} : {q: value}));
-        },
+        onInput: event => setFilter('text', event.target.value),
       }))),
       acrossNamespaces(() => (state.filter.text.trim() === '' ? empty('Examples', examples()) : searchResults(empty('No instances match. Examples:', examples())))));
 }
@@ -45,7 +44,8 @@ export function searchResults(none) {
   const {path} = resource('search');
   return el.div({'aria-busy': String(path !== null && path !== searchPath(state.route))}, withResource('search', 'instances', result => [
     result.removed?.total > 0 && removedServices(result.removed),
-    result.total > 0 ? instanceList(result) : !result.removed?.total && none,
+    result.total > 0 ? instanceList(result) : !result.removed?.total && !result.lost?.total && none,
+    result.lost?.total > 0 && lostInstances(result.lost),
   ]));
 }
 
@@ -60,25 +60,31 @@ function removedServices({services, total}) {
       moreResults(services.length < total, 'services')));
 }
 
+function lostInstances({instances, total}) {
+  return section('Lost and removed instances', `${number(total)} · in the last hour, neither returned nor replaced`,
+      collapsible('Lost instances', lossColumns(), instances, lossRow, moreResults(instances.length < total, 'instances')));
+}
+
 function instanceList({instances, total}) {
   return [
     el.p({class: 'dim count', role: 'status'}, instances.length < total ? `First ${number(instances.length)} of ${plural(total, 'instance')}` : plural(total, 'instance')),
-    table([{text: 'Instance', class: 'clip'}, 'Service', 'Namespace', 'Status', {text: 'Address', class: 'clip'}, 'Zone', {text: state.route.page === 'host' ? 'Tags' : 'Tags and matches', class: 'clip'}],
+    table(['Instance', 'Service', 'Namespace', 'Status', 'Address', 'Zone', {text: state.route.page === 'host' ? 'Tags' : 'Tags and matches', class: 'clip'}],
         instances.map(row), {label: 'Instances'}),
     moreResults(instances.length < total, 'instances'),
   ];
 }
 
 function row(instance) {
-  const {namespace, service, instance_id: id, address, matches} = instance;
-  const tags = instance.tags.filter(tag => !matches.includes(tag));
+  const {namespace, service, instance_id: id, address, zone, exclusive_tags: exclusive = []} = instance;
+  const matches = instance.matches.filter(text => !exclusive.includes(text));
+  const tags = instance.tags.filter(tag => !matches.includes(tag) && !exclusive.includes(tag));
   return el.tr({key: `${namespace}/${service}/${id}`},
-      el.th({scope: 'row', class: 'clip', title: id}, instanceLink(instance)),
-      el.td(null, el.a({href: to('services', namespace, service)}, service)),
-      el.td(null, namespace),
-      el.td(null, statusChip(shownStatus(instance)), checkBadges(instance)),
-      el.td({class: 'clip', title: address}, address === '' ? dash() : endpointText(address)),
-      el.td(null, instance.zone || dash()),
+      el.th({scope: 'row', class: 'name'}, instanceLink(instance)),
+      el.td({class: 'name'}, el.a({href: to('services', namespace, service)}, service)),
+      el.td({class: 'brief', title: namespace}, namespace),
+      el.td(null, statusChip(shownStatus(instance)), holderBadges(instance), checkBadges(instance)),
+      el.td({class: 'name address'}, address === '' ? dash() : endpointText(address)),
+      el.td({class: 'brief', title: zone}, zone || dash()),
       el.td({class: 'clip', title: [...matches, ...tags].join(', ')},
           el.span({class: 'tags'}, matches.map(text => badge(text, 'accent')), tags.map(tag => badge(tag)))));
 }

@@ -1,18 +1,18 @@
 // The page of one service: its health, and below that the tabs with its instances, traffic, dependencies and history.
 import {count} from '../catalog.js';
 import {el} from '../dom.js';
-import {number, plural} from '../format.js';
+import {crashReason, number, plural} from '../format.js';
 import {cannotOperate, overrideOf} from '../groups.js';
 import {ratingOf} from '../health.js';
 import {missingPermission} from '../permissions.js';
 import {callsPath, lossesPath} from '../polling.js';
-import {SERVICE_TABS, to, toTab, toWith} from '../route.js';
+import {SERVICE_TABS, to, toEvents, toTab} from '../route.js';
 import {sharesOf} from '../shares.js';
 import {hasLoaded, resource, state} from '../state.js';
 import {deniedNotice, readOnlyNote} from './access.js';
 import {callGraph} from './call-graph.js';
 import {filteredHistory, removalSentence} from './change-history.js';
-import {actionButton, empty, pointInTime} from './components.js';
+import {actionButton, empty, instanceLink, pointInTime} from './components.js';
 import {consumersSection} from './consumers.js';
 import {openDialog} from './dialog.js';
 import {drainButton, overrideNotice, wideOverrides} from './drains.js';
@@ -73,15 +73,31 @@ function summary({counts, sorted}) {
   return el.section({class: `card verdict health ${tone}-text`, 'aria-label': 'Summary'},
       el.h2(null, el.span({class: 'mark', 'aria-hidden': 'true'}, icon), label),
       el.p(null, facts.filter(Boolean).join(', ')),
+      holders(sorted),
       causes && el.a({href: toTab(state.route, 'traffic')}, causes));
 }
 
+/** Names the holder of each exclusive tag that an instance claims. */
+function holders(instances) {
+  const claims = instances.flatMap(({spec}) => (spec.exclusive_tags ?? []).map(tag => ({tag, spec})));
+  return [...Map.groupBy(claims, each => each.tag)].map(([tag, claimants]) => {
+    const holder = claimants.find(({spec}) => spec.tags.includes(tag));
+    return el.p({class: 'holder'}, el.b(null, `★ ${tag}: `), holder ? instanceLink(holder.spec.key) : el.span({class: 'bad-text'}, 'no holder, because no claimant is UP'));
+  });
+}
+
+/** Returns the health of the service if it has recently lost its last instance. */
+function emptiedService() {
+  return resource('removals').value?.services.find(each => ['REMOVED', 'CRASHED'].includes(each.cause));
+}
+
 function removalNotice() {
-  const {cause, removal, lost_at_unix_millis: lostAt} = resource('removals').value?.services[0] ?? {};
-  return ['REMOVED', 'CRASHED'].includes(cause) && el.p({class: 'notice bad'}, el.b(null, 'This service is unavailable. '),
-      lostAt > 0 && ['Its latest loss was at ', pointInTime(lostAt), '. '],
+  const {cause, removal, lost_at_unix_millis: lostAt} = emptiedService() ?? {};
+  const crash = cause === 'CRASHED' && resource('losses').value?.instances.find(each => each.revision === removal.revision);
+  return cause && el.p({class: 'notice bad'}, el.b(null, 'This service is unavailable. '),
+      lostAt > 0 && lostAt !== removal.at_unix_millis && ['Its latest loss was at ', pointInTime(lostAt), '. '],
       cause === 'CRASHED' ? `Its last instance${zoneOf(removal)} crashed at ` : `The registry removed its last instance${zoneOf(removal)} at `,
-      pointInTime(removal.at_unix_millis), '.');
+      pointInTime(removal.at_unix_millis), crash && crashReason(crash.detail) && `: ${crashReason(crash.detail)}`, '.');
 }
 
 function zoneOf({zone}) {
@@ -114,9 +130,10 @@ function dependenciesTab(key, service) {
     return consumersSection(key.service);
   }
   const counts = missingPermission('DISCOVER', key.service) ? undefined : service?.counts ?? count([]);
-  return [callGraph({...key, counts, lost: lostCount()}), hasLoaded('calls') && consumersSection(key.service)];
+  const unregistered = counts?.total === 0 && !emptiedService();
+  return [callGraph({...key, counts, lost: lostCount(), unregistered}), hasLoaded('calls') && consumersSection(key.service)];
 }
 
-function historyTab({namespace, service}) {
-  return filteredHistory(el.a({class: 'button end', href: toWith({service}, 'events', namespace)}, 'View events'));
+function historyTab(key) {
+  return filteredHistory(el.a({class: 'button end', href: toEvents(key)}, 'View events'));
 }

@@ -181,5 +181,6 @@ function themeButton() {
 }
 
 function notFoundPage() {
-  return el.section(null, el.header({class: 'page'}, el.h1({tabindex: -1}, 'Page not found')), empty(el.a({href: to('overview')}, 'Go to the overview')));
+  return el.section(null, el.header({class: 'page'}, el.h1({tabindex: -1}, 'Page not found')),
+      empty(state.route.error && el.p(null, state.route.error), el.a({href: to('overview')}, 'Go to the overview')));
 }

@@ -5,6 +5,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
+import java.util.List;
 
 /** Finds elements of the web UI. */
 final class UiLocators {
@@ -18,6 +19,26 @@ final class UiLocators {
     static void follow(Page page, String name) {
         page.getByRole(AriaRole.LINK, named(name)).first().click();
         assertThat(page.locator("h1")).hasText(name);
+    }
+
+    /** Returns the routes of all pages and tabs that the UI declares, for a namespace with the given service, instance and host. */
+    static List<String> allRoutes(Page page, String namespace, String service, String id, String host) {
+        List<?> routes = (List<?>) page.evaluate("""
+                async ([namespace, service, id, host]) => {
+                  const {SERVICE_TABS, TOP_LEVEL_PAGES, to, toTab, toWith} = await import('/ui/route.js');
+                  return [...TOP_LEVEL_PAGES.map(each => to(each, namespace)), ...[...SERVICE_TABS.keys()].map(tab => toTab({namespace, service}, tab)),
+                    to('services', namespace, service, id), toWith({host}, 'hosts', namespace), toWith({q: service}, 'search', namespace)];
+                }""", List.of(namespace, service, id, host));
+        return routes.stream().map(String.class::cast).toList();
+    }
+
+    /** Loads a route in a new document, and waits until the page has its data. */
+    static void load(Page page, String route) {
+        page.evaluate("route => history.replaceState(null, '', route)", route);
+        page.reload();
+        assertThat(page.locator(".connection")).containsText("Live from");
+        assertThat(page.locator("h1")).isVisible();
+        assertThat(page.locator("main")).not().containsText("Loading");
     }
 
     /** Opens a tab of a service's page, and waits until it is shown. */

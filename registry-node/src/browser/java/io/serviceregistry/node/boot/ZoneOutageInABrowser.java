@@ -210,7 +210,8 @@ class ZoneOutageInABrowser {
         page.getByLabel("Until (UTC)").clear();
         page.getByLabel("From (UTC)").fill(format("yyyy-MM-dd'T'HH:mm", expired.plus(1, ChronoUnit.HOURS)));
         assertThat(page.locator("main")).containsText("no matching changes");
-        page.getByRole(AriaRole.BUTTON, named("UTC")).click(); // the same text now means an earlier time
+        page.getByRole(AriaRole.BUTTON, named("UTC")).click();
+        page.getByLabel("From (UTC+05:30)").fill(format("yyyy-MM-dd'T'HH:mm", expired.plus(2, ChronoUnit.HOURS)));
         assertThat(rows(page, "History")).hasCount(3);
     }
 

@@ -62,6 +62,10 @@ final class RoutePermissionTable {
             DISCOVER  READ           OUTAGES    GET    /v1/ui/overview
             DISCOVER  READ           OUTAGES    GET    /v1/ui/removals
             DISCOVER  READ           HIDDEN     GET    /v1/ui/removals?namespace=$ns&service=$service
+            DISCOVER  READ           OUTAGES    GET    /v1/ui/losses
+            DISCOVER  READ           NAMED      GET    /v1/ui/losses?namespace=$ns&service=$service
+            DISCOVER  READ           NAMED      GET    /v1/ui/crashes?namespace=$ns&service=$service
+            DISCOVER  READ           NAMED      GET    /v1/ui/clock?namespace=$ns&service=$service
             DISCOVER  READ           LIST       GET    /v1/ui/services?namespace=$ns
             DISCOVER  READ           OUTAGES    GET    /v1/ui/unhealthy
             DISCOVER  READ           OUTAGES    GET    /v1/ui/overrides

@@ -79,7 +79,7 @@ public final class HistoryIndex {
 
     /** Returns the changes below a number that may be in a scope, newest first. Omits those of other services if the scope names one. */
     public static Stream<ChangeHistoryRecord> newestFirst(CatalogView view, IncidentScope scope, long before) {
-        if (scope.service().isEmpty()) {
+        if (scope.service().isEmpty() || scope.namespace().isEmpty()) {
             return view.image().history().headMap(before, false).descendingMap().values().stream();
         }
         List<ChangeHistoryRecord> all = of(view).changesOf(new ServiceKey(scope.namespace(), scope.service()));
@@ -97,6 +97,24 @@ public final class HistoryIndex {
     public List<ChangeHistoryRecord> changesOf(ServiceKey service) {
         Changes changes = services.get(service);
         return changes == null ? List.of() : changes.all();
+    }
+
+    /** Returns the wall-clock time at which a service changed in a revision, or 0 if the history does not have it. */
+    public long wallMillisOf(ServiceKey service, long revision) {
+        List<ChangeHistoryRecord> all = changesOf(service);
+        int low = 0;
+        int high = all.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (all.get(middle).revision() < revision) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low < all.size() && all.get(low).revision() == revision
+                ? all.get(low).wallMillis()
+                : 0;
     }
 
     /** Returns the changes that record a loss, also of a Consul node, oldest first. */

@@ -6,13 +6,18 @@ import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessScope;
 
-/** The validated namespace, service and zone of a query. An empty name matches all, but a service implies the default namespace. */
+/**
+ * The validated namespace, service and zone of a query. An empty name matches all, but a service implies the default namespace, unless the
+ * namespace is given as {@code *}.
+ */
 public record IncidentScope(String namespace, String service, String zone) {
     public IncidentScope {
-        namespace = service.isEmpty()
-                ? FieldValidator.optionalName("namespace", namespace, InstanceValidator.MAX_NAME_BYTES)
-                : InstanceValidator.service("", new ServiceKey(namespace, service))
-                        .namespace();
+        boolean anyNamespace = namespace.equals("*");
+        String given = anyNamespace ? "" : namespace;
+        String checked = service.isEmpty()
+                ? FieldValidator.optionalName("namespace", given, InstanceValidator.MAX_NAME_BYTES)
+                : InstanceValidator.service("", new ServiceKey(given, service)).namespace();
+        namespace = anyNamespace ? "" : checked;
         FieldValidator.optionalName("zone", zone, InstanceValidator.MAX_SHORT_NAME_BYTES);
     }
 

@@ -72,6 +72,11 @@ public record LostInstance(ChangeHistoryRecord change, boolean removed, boolean 
         return change.trace().leaseExpired();
     }
 
+    /** Returns true if the lease of this instance expired during a mass expiry. */
+    public boolean expiredDuring(MassExpiry expiry) {
+        return leaseExpired() && wallMillis() >= expiry.firstMillis() && wallMillis() <= expiry.lastMillis();
+    }
+
     /** Returns empty if the instance is live. The history omits some recoveries of a very large batch of renewals. */
     private static Optional<LostInstance> findIn(CatalogView view, ChangeHistoryRecord change) {
         InstanceView current = view.find(change.key()).orElse(null);

@@ -110,13 +110,14 @@ public final class ConsumerLister {
     }
 
     /** Returns the services that call a service, and those that it calls. */
-    public CompletableFuture<CallGraph> calls(ApiCaller caller, ServiceKey service) {
+    public CompletableFuture<CallGraph> calls(ApiCaller caller, ServiceKey service, long wallMillis) {
         ServiceKey key = InstanceValidator.service("", service);
         return query(
                 caller,
                 AccessScope.of(key),
                 () -> ConsumerRange.ofCalls(key, new CallerResolver(admission.view()).ownAddresses(key)),
-                (ticket, reports) -> CallGraph.of(AuthorizedReadView.of(admission.view(), ticket), key, reports));
+                (ticket, reports) ->
+                        CallGraph.of(AuthorizedReadView.of(admission.view(), ticket), key, reports, wallMillis));
     }
 
     /** Returns the callers with the most requests. A {@code maxRows} of 0 selects the default. */

@@ -4,9 +4,12 @@ import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
+import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -59,7 +62,7 @@ public final class SearchQuery {
      */
     public static SearchQuery parse(String parameter, String text) {
         FieldValidator.text(parameter, text, MAX_BYTES);
-        List<Term> terms = TERM.matcher(lower(text))
+        List<Term> terms = TERM.matcher(lower(text).replace("status:out of service", "status:out_of_service"))
                 .results()
                 .map(MatchResult::group)
                 .map(Term::parse)
@@ -71,11 +74,14 @@ public final class SearchQuery {
         return new SearchQuery(terms);
     }
 
+    /** Uses the status that the UI shows, which distinguishes the expired instances that self-preservation retains. */
     boolean matches(InstanceView instance) {
-        return matches(instance.instance().spec(), instance.status().name());
+        boolean held = instance.preserved() && instance.status() == EffectiveStatus.LAPSED;
+        return matches(
+                instance.instance().spec(), held ? "held" : instance.status().name());
     }
 
-    /** Matches the fields that the history keeps of a removed instance. Its status is "removed". */
+    /** Matches the fields that the history keeps of a removed instance. Its status is "removed", and after a crash also "crashed". */
     boolean matches(ChangeHistoryRecord removal) {
         String endpoint = removal.trace().endpoint();
         return matches(
@@ -83,12 +89,12 @@ public final class SearchQuery {
                         .zone(removal.trace().zone())
                         .endpoints(endpoint.isEmpty() ? List.of() : List.of(new Endpoint("", endpoint)))
                         .build(),
-                "removed");
+                removal.trace().crashed() ? new String[] {"removed", "crashed"} : new String[] {"removed"});
     }
 
-    private boolean matches(InstanceSpec spec, String status) {
+    private boolean matches(InstanceSpec spec, String... statuses) {
         for (Term term : terms) {
-            if (!term.matches(spec, status)) {
+            if (!term.matches(spec, statuses)) {
                 return false;
             }
         }
@@ -124,13 +130,14 @@ public final class SearchQuery {
                     .orElse(Field.ANY);
             String value =
                     field == Field.ANY ? token : token.substring(field.prefix().length());
-            return new Term(field, value.replace("\"", ""), value.contains("\""));
+            String text = value.replace("\"", "");
+            return new Term(field, field == Field.STATUS ? text.replaceAll("[ -]", "_") : text, value.contains("\""));
         }
 
-        boolean matches(InstanceSpec spec, String status) {
+        boolean matches(InstanceSpec spec, String[] statuses) {
             return switch (field) {
                 case NAMESPACE -> accepts(spec.key().service().namespace());
-                case STATUS -> accepts(status);
+                case STATUS -> any(Arrays.asList(statuses), this::accepts) || any(spec.checks(), this::matchesCheck);
                 default ->
                     (covers(Field.SERVICE) && accepts(spec.key().service().service()))
                             || (covers(Field.ID) && accepts(spec.key().instanceId()))
@@ -149,6 +156,11 @@ public final class SearchQuery {
                 }
             }
             return false;
+        }
+
+        /** Requires the whole status, so that "warn" finds no instance that is down and has a check in WARNING. */
+        private boolean matchesCheck(HealthCheck check) {
+            return check.status().name().equalsIgnoreCase(text);
         }
 
         boolean matchesTag(String tag) {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cause why the service is unavailable, or null if it is available or retired
  * @param lastChanged the most recently changed instance, or null if none is registered
+ * @param lastChangedWallMillis the wall-clock time of that instance's change, or 0 if the history does not have it
  * @param lastRemoval the latest change if that change removed an instance, and otherwise null
  */
 public record ServiceHealth(
@@ -19,6 +20,7 @@ public record ServiceHealth(
         LossCounts losses,
         UnavailableService.@Nullable Cause cause,
         @Nullable Instance lastChanged,
+        long lastChangedWallMillis,
         @Nullable ChangeHistoryRecord lastRemoval) {
 
     /** Returns true if the service is unavailable or has an instance that is not UP, which includes warnings. */

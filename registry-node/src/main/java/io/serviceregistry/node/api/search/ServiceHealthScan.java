@@ -1,7 +1,6 @@
 package io.serviceregistry.node.api.search;
 
 import io.serviceregistry.node.api.incident.LostInstance;
-import io.serviceregistry.node.api.incident.MassExpiry;
 import io.serviceregistry.node.api.search.CatalogSearchScan.Result;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
@@ -75,7 +74,7 @@ public final class ServiceHealthScan {
             Result<ServiceHealth> withLosses,
             Result<ShareAlert> exceededShares,
             Result<ZoneHealth> zones,
-            List<MassExpiry> massExpiries,
+            List<LossList.Expiry> massExpiries,
             List<Minute> minutes,
             long completeSinceWallMillis) {}
 
@@ -111,8 +110,7 @@ public final class ServiceHealthScan {
                 first(found.stream().filter(each -> each.losses().lost() > 0).toList()),
                 first(exceededShares()),
                 first(zones.values().stream().sorted(WORST_ZONE_FIRST).toList()),
-                MassExpiry.listIn(from.view(), this::isVisible).stream()
-                        .filter(each -> each.lastMillis() > sinceWallMillis)
+                LossList.of(from, outages, change -> true, 0).massExpiries().stream()
                         .limit(MAX_MASS_EXPIRIES)
                         .toList(),
                 minutes(),
@@ -208,8 +206,9 @@ public final class ServiceHealthScan {
         ChangeHistoryRecord removal = outages.lastRemoval(key);
         boolean isLatest =
                 removal != null && (lastChanged == null || removal.revision() >= lastChanged.modifiedRevision());
+        long changedAt = lastChanged == null ? 0 : outages.history().wallMillisOf(key, lastChanged.modifiedRevision());
         return new ServiceHealth(
-                key, counts, losses, outages.causes().get(key), lastChanged, isLatest ? removal : null);
+                key, counts, losses, outages.causes().get(key), lastChanged, changedAt, isLatest ? removal : null);
     }
 
     private List<ShareAlert> exceededShares() {

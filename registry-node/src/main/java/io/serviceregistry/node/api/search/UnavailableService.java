@@ -55,20 +55,26 @@ public record UnavailableService(ServiceKey key, Cause cause) {
             findCause(view.iterate(service), view.image().overrides().containsKey(OverrideScope.of(service.key())))
                     .ifPresent(cause -> found.add(new UnavailableService(service.key(), cause)));
         }
-        HistoryIndex.of(view).services().forEach((service, changes) -> {
-            ChangeHistoryRecord last = changes.last();
-            boolean crashed = last.trace().crashed() && last.trace().lost();
-            if ((crashed || last.reason() == ChangeReason.EXPIRED)
-                    && view.sizeOf(service) == 0
-                    && wallMillis - last.wallMillis() < MAX_REMOVED_AGE.toMillis()) {
-                found.add(new UnavailableService(service, crashed ? Cause.CRASHED : Cause.REMOVED));
-            }
-        });
+        HistoryIndex.of(view)
+                .services()
+                .forEach((service, changes) -> findRemovalCause(view, changes, wallMillis)
+                        .ifPresent(cause -> found.add(new UnavailableService(service, cause))));
         return found.stream()
                 .filter(service ->
                         view.federation().homeOf(service.key().namespace()).isEmpty())
                 .sorted(Comparator.comparing(UnavailableService::cause).thenComparing(UnavailableService::key))
                 .toList();
+    }
+
+    /** Returns empty unless the service of these changes has recently lost its last instance. */
+    static Optional<Cause> findRemovalCause(CatalogView view, HistoryIndex.Changes changes, long wallMillis) {
+        ChangeHistoryRecord last = changes.last();
+        boolean crashed = last.trace().crashed() && last.trace().lost();
+        return (crashed || last.reason() == ChangeReason.EXPIRED)
+                        && view.sizeOf(last.key().service()) == 0
+                        && wallMillis - last.wallMillis() < MAX_REMOVED_AGE.toMillis()
+                ? Optional.of(crashed ? Cause.CRASHED : Cause.REMOVED)
+                : Optional.empty();
     }
 
     private static Optional<Cause> findCause(Iterator<InstanceView> instances, boolean drainedByName) {

@@ -10,10 +10,13 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
+import io.serviceregistry.node.api.incident.ClockMark;
+import io.serviceregistry.node.api.incident.IncidentScope;
 import io.serviceregistry.node.api.operation.ConsumerLister;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.search.CatalogSearchScan;
 import io.serviceregistry.node.api.search.HealthCounts;
+import io.serviceregistry.node.api.search.LossList;
 import io.serviceregistry.node.api.search.OutageIndex;
 import io.serviceregistry.node.api.search.SearchQuery;
 import io.serviceregistry.node.api.search.ServiceHealth;
@@ -22,6 +25,7 @@ import io.serviceregistry.node.api.search.ServiceList;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CatalogReadSource;
+import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.common.ServiceKey;
@@ -72,6 +76,7 @@ public final class UiDataRoutes implements HttpRoutes {
     private static final String NAMES = "names";
     private static final String NAMESPACE = "namespace";
     private static final String SERVICE = "service";
+    private static final String ZONE = "zone";
     private static final String STATUS = "status";
     private static final String SORT = "sort";
     private static final String DESCENDING = "descending";
@@ -131,6 +136,9 @@ public final class UiDataRoutes implements HttpRoutes {
                 List.of(NAMESPACE, QUERY, UNHEALTHY, STATUS, SORT, DESCENDING, LIMIT),
                 this::services);
         route(server, "removals", List.of(NAMESPACE, SERVICE), this::removals);
+        route(server, "losses", List.of(NAMESPACE, SERVICE, ZONE, LIMIT), this::losses);
+        route(server, "crashes", List.of(NAMESPACE, SERVICE, LIMIT), this::crashes);
+        route(server, "clock", List.of(NAMESPACE, SERVICE), this::clockMarks);
         route(server, "overrides", List.of(NAMESPACE, LIMIT), this::overrides);
         serve(server, "calls", List.of(NAMESPACE, SERVICE), this::calls);
     }
@@ -140,7 +148,9 @@ public final class UiDataRoutes implements HttpRoutes {
         int limit = limit(given);
         return from -> UiJson.instances(
                 new CatalogSearchScan(from, limit, clock).instances(query),
-                health(from, limit).removed(query));
+                health(from, limit).removed(query),
+                LossList.ofRemoved(from, outages(from), query, limit),
+                from.permissions());
     }
 
     /** Selects hosts by a part of their name, or by a list of whole names that are separated by spaces. */
@@ -202,6 +212,33 @@ public final class UiDataRoutes implements HttpRoutes {
         return from -> UiJson.services(health(from, Integer.MAX_VALUE).withRemovals(scope), clock.wallMillis());
     }
 
+    /** Unlike the REST API, selects the instances without a zone if the zone is given but empty. */
+    private Scan losses(QueryParams given) {
+        int limit = limit(given);
+        IncidentScope scope = new IncidentScope(given.get(NAMESPACE, ""), given.get(SERVICE, ""), given.get(ZONE, ""));
+        Predicate<ChangeHistoryRecord> matches = change -> scope.matches(change)
+                && (!given.contains(ZONE) || change.trace().zone().equals(scope.zone()));
+        return new ScopedScan(
+                scope.accessScope(),
+                from -> UiJson.lossList(
+                        LossList.of(from, outages(from), matches, limit), from.permissions(), clock.wallMillis()));
+    }
+
+    private Scan crashes(QueryParams given) {
+        int limit = limit(given);
+        IncidentScope scope = new IncidentScope(given.get(NAMESPACE, ""), given.get(SERVICE, ""), "");
+        return new ScopedScan(
+                scope.accessScope(), from -> UiJson.crashes(LossList.crashes(from, scope, limit), from.permissions()));
+    }
+
+    private Scan clockMarks(QueryParams given) {
+        ServiceKey service =
+                InstanceValidator.service("", new ServiceKey(given.get(NAMESPACE, ""), given.get(SERVICE, "")));
+        return new ScopedScan(
+                AccessScope.of(service),
+                from -> UiJson.clockMarks(ClockMark.listIn(from.view(), service), clock.wallMillis()));
+    }
+
     /** Returns the overrides of one namespace, or without a namespace all that apply to more than one instance. */
     private Scan overrides(QueryParams given) {
         int limit = limit(given);
@@ -218,19 +255,26 @@ public final class UiDataRoutes implements HttpRoutes {
     private CompletableFuture<HttpResponse> calls(ServiceRequestContext ctx) {
         QueryParams given = ctx.queryParams();
         return consumers
-                .calls(HttpCallerResolver.of(ctx), new ServiceKey(given.get(NAMESPACE, ""), given.get(SERVICE, "")))
+                .calls(
+                        HttpCallerResolver.of(ctx),
+                        new ServiceKey(given.get(NAMESPACE, ""), given.get(SERVICE, "")),
+                        clock.wallMillis())
                 .thenApply(UiJson::calls)
                 .thenCompose(body -> send(ctx, body.rows(), body.writer()));
     }
 
     private ServiceHealthScan health(AuthorizedReadView from, int limit) {
+        return new ServiceHealthScan(from, outages(from), limit, clock);
+    }
+
+    private OutageIndex outages(AuthorizedReadView from) {
         long now = clock.wallMillis();
         OutageIndex outages = lastOutages.get();
         if (outages == null || !outages.isValidFor(from.view(), now)) {
             outages = OutageIndex.of(from.view(), ReportedOutages.listIn(from.view(), now), now);
             lastOutages = new WeakReference<>(outages);
         }
-        return new ServiceHealthScan(from, outages, limit, clock);
+        return outages;
     }
 
     private void route(ServerBuilder server, String name, List<String> parameters, Function<QueryParams, Scan> parser) {

@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.ui;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.serviceregistry.node.api.incident.ClockMark;
 import io.serviceregistry.node.api.incident.MassExpiry;
 import io.serviceregistry.node.api.search.CallGraph;
 import io.serviceregistry.node.api.search.CatalogSearchScan.AppliedOverride;
@@ -10,6 +11,7 @@ import io.serviceregistry.node.api.search.CatalogSearchScan.Match;
 import io.serviceregistry.node.api.search.CatalogSearchScan.Result;
 import io.serviceregistry.node.api.search.HealthCounts;
 import io.serviceregistry.node.api.search.LossCounts;
+import io.serviceregistry.node.api.search.LossList;
 import io.serviceregistry.node.api.search.ServiceHealth;
 import io.serviceregistry.node.api.search.ServiceHealthScan.Minute;
 import io.serviceregistry.node.api.search.ServiceHealthScan.Overview;
@@ -26,9 +28,11 @@ import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.http.ResponseBody;
 import io.serviceregistry.node.traffic.ExceededShare;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 
@@ -54,13 +58,15 @@ final class UiJson {
 
     private UiJson() {}
 
-    static Body instances(Result<Match> found, Result<ServiceHealth> removed) {
-        return body(found.rows().size() + removed.rows().size(), found, (json, result) -> {
-            json.writeNumberField("total", result.total());
-            json.writeBooleanField("timed_out", result.timedOut());
-            objects(json, "instances", result.rows(), UiJson::instance);
-            object(json, "removed", removed, UiJson::serviceList);
-        });
+    static Body instances(Result<Match> found, Result<ServiceHealth> removed, LossList lost, Permissions permissions) {
+        return body(
+                found.rows().size() + removed.rows().size() + lost.instances().size(), found, (json, result) -> {
+                    json.writeNumberField("total", result.total());
+                    json.writeBooleanField("timed_out", result.timedOut());
+                    objects(json, "instances", result.rows(), UiJson::instance);
+                    object(json, "removed", removed, UiJson::serviceList);
+                    object(json, "lost", lost, (inner, list) -> lostInstances(inner, list, permissions));
+                });
     }
 
     private static void instance(JsonGenerator json, Match match) throws IOException {
@@ -74,7 +80,15 @@ final class UiJson {
         json.writeStringField("zone", spec.zone());
         json.writeBooleanField("held", match.counts().held() > 0);
         checks(json, match.counts());
-        strings(json, "tags", spec.tags().stream().limit(MAX_TAGS).toList());
+        List<String> claimed = spec.exclusive().claimed();
+        strings(json, "exclusive_tags", claimed);
+        strings(
+                json,
+                "tags",
+                spec.tags().stream()
+                        .sorted(Comparator.comparing(tag -> !claimed.contains(tag)))
+                        .limit(MAX_TAGS + claimed.size())
+                        .toList());
         strings(json, "matches", match.values());
     }
 
@@ -143,9 +157,59 @@ final class UiJson {
         losses(json, zone.losses());
     }
 
-    private static void massExpiry(JsonGenerator json, MassExpiry expiry) throws IOException {
+    private static void massExpiry(JsonGenerator json, LossList.Expiry found) throws IOException {
+        MassExpiry expiry = found.expiry();
         json.writeStringField("summary", expiry.summary());
         json.writeNumberField("first_at_unix_millis", expiry.firstMillis());
+        json.writeNumberField("last_at_unix_millis", expiry.lastMillis());
+        json.writeNumberField("services", expiry.services());
+        json.writeNumberField("still_lost", found.stillLost());
+    }
+
+    static Body lossList(LossList found, Permissions permissions, long nowWallMillis) {
+        return body(found.instances().size() + found.massExpiries().size(), found, (json, list) -> {
+            json.writeNumberField("now_unix_millis", nowWallMillis);
+            lostInstances(json, list, permissions);
+            objects(json, "mass_expiries", list.massExpiries(), UiJson::massExpiry);
+        });
+    }
+
+    private static void lostInstances(JsonGenerator json, LossList list, Permissions permissions) throws IOException {
+        json.writeNumberField("total", list.total());
+        objects(json, "instances", list.instances(), (row, lost) -> {
+            failure(row, lost.change(), permissions);
+            row.writeBooleanField("lease_expired", lost.leaseExpired());
+            row.writeBooleanField("removed", lost.removed());
+            row.writeBooleanField("held", lost.held());
+        });
+    }
+
+    static Body crashes(List<ChangeHistoryRecord> found, Permissions permissions) {
+        return body(
+                found.size(),
+                found,
+                (json, all) -> objects(json, "crashes", all, (row, change) -> failure(row, change, permissions)));
+    }
+
+    /** Writes a change that records a loss or a crash. The details need the permission to read the history. */
+    private static void failure(JsonGenerator json, ChangeHistoryRecord change, Permissions permissions)
+            throws IOException {
+        ServiceKey service = change.key().service();
+        serviceKey(json, service);
+        json.writeStringField("instance_id", change.key().instanceId());
+        change(json, change);
+        json.writeStringField(
+                "detail", permissions.allows(RequiredPermission.toReadHistory(service)) ? change.detail() : "");
+    }
+
+    static Body clockMarks(List<ClockMark> found, long nowWallMillis) {
+        return body(found.size(), found, (json, marks) -> {
+            json.writeNumberField("now_unix_millis", nowWallMillis);
+            objects(json, "marks", marks, (row, mark) -> {
+                row.writeNumberField("at_millis", mark.registryMillis());
+                row.writeNumberField("at_unix_millis", mark.wallMillis());
+            });
+        });
     }
 
     private static void minute(JsonGenerator json, Minute minute) throws IOException {
@@ -229,6 +293,10 @@ final class UiJson {
             objects(json, "callees", graph.callees(), UiJson::neighbor);
             strings(json, "whole_namespaces", graph.wholeNamespaces());
             strings(json, "incomplete_nodes", graph.incompleteNodes());
+            objects(json, "restarted_nodes", List.copyOf(graph.restartedNodes().entrySet()), (row, node) -> {
+                row.writeStringField("node_id", node.getKey());
+                row.writeNumberField("recorded_millis", node.getValue());
+            });
             json.writeBooleanField("truncated", graph.truncated());
         });
     }
@@ -236,7 +304,9 @@ final class UiJson {
     private static void neighbor(JsonGenerator json, CallGraph.Neighbor neighbor) throws IOException {
         serviceKey(json, neighbor.key());
         json.writeStringField("cluster", neighbor.cluster());
-        json.writeBooleanField("by_address", neighbor.byAddress());
+        json.writeStringField("guess", neighbor.guess().name());
+        json.writeNumberField("lost", neighbor.lost());
+        json.writeBooleanField("unregistered", neighbor.unregistered());
         if (neighbor.counts() != null) {
             object(json, "counts", neighbor.counts(), UiJson::health);
         }
@@ -261,21 +331,23 @@ final class UiJson {
         json.writeStringField("cause", Objects.toString(service.cause(), ""));
         if (service.lastChanged() != null) {
             json.writeNumberField("modified_at_millis", service.lastChanged().modifiedAtMillis());
+            json.writeNumberField("modified_at_unix_millis", service.lastChangedWallMillis());
             json.writeStringField(
                     "reason", REASON_PREFIX + service.lastChanged().reason());
         }
         if (service.lastRemoval() != null) {
-            object(json, "removal", service.lastRemoval(), UiJson::removal);
+            object(json, "removal", service.lastRemoval(), UiJson::change);
         }
     }
 
     /** Omits the caller and the details, which need the permission to read the history. */
-    private static void removal(JsonGenerator json, ChangeHistoryRecord change) throws IOException {
+    private static void change(JsonGenerator json, ChangeHistoryRecord change) throws IOException {
         json.writeStringField("reason", REASON_PREFIX + change.reason());
         json.writeNumberField("revision", change.revision());
         json.writeNumberField("at_unix_millis", change.wallMillis());
         json.writeStringField("zone", change.trace().zone());
         json.writeStringField("endpoint", change.trace().endpoint());
+        json.writeBooleanField("crashed", change.trace().crashed());
     }
 
     private static void losses(JsonGenerator json, LossCounts losses) throws IOException {

@@ -68,6 +68,25 @@ class CallGraphTest {
     }
 
     @Test
+    void aNameThatOnlyAnotherNamespaceHasIsAGuessAtBothEnds() {
+        register("default/portal", "portal-1.internal");
+        register("a/twin", "10.0.0.1");
+        register("b/twin", "10.0.0.2");
+        read("portal", "10.0.0.9", "shop/cart");
+        read("twin", "10.0.0.9", "shop/cart");
+
+        assertThat(names(graph("default/portal").callees())).containsExactly("shop/cart 0 by name");
+        assertThat(names(graph("shop/cart").callers())).containsExactly("default/portal 1 by name", "shop/twin 0");
+        assertThat(graph("shop/cart").callers())
+                .extracting(CallGraph.Neighbor::unregistered)
+                .containsExactly(false, true);
+        assertThat(graph("a/twin").callees()).isEmpty();
+
+        permissions = new Permissions(false, List.of());
+        assertThat(names(graph("shop/cart").callers())).containsExactly("shop/portal ?", "shop/twin ?");
+    }
+
+    @Test
     void anUnnamedClientBelongsToTheOnlyServiceAtItsAddress() {
         register("shop/Pay", "10.0.0.2");
         register("shop/cart", "[fd00::1]");
@@ -119,7 +138,7 @@ class CallGraphTest {
         assertThat(graph("shop/pay").callers()).isEmpty();
         assertThat(graph("shop/cart").wholeNamespaces()).containsExactly("shop");
         assertThat(graph("shop/cart").callees())
-                .containsExactly(new CallGraph.Neighbor(key("shop/pay"), "west", false, null));
+                .containsExactly(new CallGraph.Neighbor(key("shop/pay"), "west", CallGraph.Guess.NONE, null, 0, false));
     }
 
     @Test
@@ -143,6 +162,9 @@ class CallGraphTest {
                 NodeConsumerReport.missing("down", Coverage.UNREACHABLE));
 
         assertThat(graph.incompleteNodes()).containsExactly("older", "down");
+        assertThat(graph.restartedNodes()).containsOnlyKeys("n1");
+        clock.advance(ConsumerTracker.RETENTION);
+        assertThat(graph("shop/pay").restartedNodes()).isEmpty();
     }
 
     private void register(String service, String host) {
@@ -161,7 +183,7 @@ class CallGraphTest {
         List<NodeConsumerReport> reports = new ArrayList<>(List.of(others));
         reports.add(
                 tracker.report("n1", ConsumerRange.ofCalls(key, new CallerResolver(view().view()).ownAddresses(key))));
-        return CallGraph.of(view(), key, reports);
+        return CallGraph.of(view(), key, reports, 0);
     }
 
     private AuthorizedReadView view() {
@@ -178,7 +200,11 @@ class CallGraphTest {
         return neighbors.stream()
                 .map(each -> each.key() + " "
                         + (each.counts() == null ? "?" : each.counts().total())
-                        + (each.byAddress() ? " by address" : ""))
+                        + switch (each.guess()) {
+                            case NONE -> "";
+                            case NAMESPACE -> " by name";
+                            case ADDRESS -> " by address";
+                        })
                 .toList();
     }
 }

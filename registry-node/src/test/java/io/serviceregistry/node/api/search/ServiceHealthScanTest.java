@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.serviceregistry.node.api.cluster.ViewFreshness;
 import io.serviceregistry.node.api.error.NotServingException;
-import io.serviceregistry.node.api.incident.MassExpiry;
 import io.serviceregistry.node.api.search.CatalogSearchScan.Result;
 import io.serviceregistry.node.api.search.ServiceHealthScan.Minute;
 import io.serviceregistry.node.api.search.ServiceHealthScan.Overview;
@@ -142,7 +141,9 @@ class ServiceHealthScanTest {
                 .of(view(), view().view().findService(Fixtures.service("mail")).orElseThrow());
         assertThat(mail.healthy()).isOne().isEqualTo(summary.healthy());
         assertThat(mail.held()).isEqualTo(5);
-        assertThat(overview.massExpiries()).extracting(MassExpiry::zone).containsExactly("c");
+        assertThat(overview.massExpiries())
+                .extracting(each -> each.expiry().zone())
+                .containsExactly("c");
     }
 
     @Test
