@@ -21,7 +21,6 @@ import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -164,7 +163,7 @@ public final class CatalogSearchScan {
     /** Returns the hosts with these names, sorted by name. Reads only their instances. */
     public Result<Host> hostsNamed(Set<String> names) {
         List<Host> hosts = new ArrayList<>();
-        for (String name : new TreeSet<>(names)) {
+        for (String name : names.stream().sorted(HostOrder::compare).toList()) {
             Host host = new Host(name);
             CallerResolver.instancesAt(from.view(), name)
                     .filter(instance ->
@@ -179,14 +178,14 @@ public final class CatalogSearchScan {
 
     /** Returns the first {@code limit + 1} hosts. Their counts are complete, because a host that was evicted can never be among them. */
     private NavigableMap<String, Host> firstHosts(Predicate<InstanceView> counted, Predicate<String> selected) {
-        NavigableMap<String, Host> hosts = new TreeMap<>();
+        NavigableMap<String, Host> hosts = new TreeMap<>(HostOrder::compare);
         for (Service service : visibleServices()) {
             for (InstanceView instance : instancesOf(service)) {
                 if (counted.test(instance)) {
                     List<String> added = new ArrayList<>();
                     for (Endpoint endpoint : instance.instance().spec().endpoints()) {
                         String name = ParsedEndpoint.of(endpoint.uri()).host();
-                        boolean fits = hosts.size() <= limit || name.compareTo(hosts.lastKey()) <= 0;
+                        boolean fits = hosts.size() <= limit || HostOrder.compare(name, hosts.lastKey()) <= 0;
                         if (fits && !added.contains(name) && selected.test(name)) {
                             added.add(name);
                             hosts.computeIfAbsent(name, Host::new).add(instance);

@@ -150,6 +150,17 @@ class CatalogSearchScanTest {
     }
 
     @Test
+    void sortsAndLimitsHostsByTheirNumbers() {
+        for (String host : List.of("10.1.0.10", "10.1.10.1", "10.1.0.2", "10.1.2.1", "10.1.0.1")) {
+            register(spec("default", "fleet", host, "http://" + host));
+        }
+
+        assertThat(scan(4).hosts("10.1.", false).rows())
+                .extracting(Host::name)
+                .containsExactly("10.1.0.1", "10.1.0.2", "10.1.0.10", "10.1.2.1");
+    }
+
+    @Test
     void omitsServicesThatTheCallerMayNotDiscoverFromRowsAndCounts() {
         Grant grant =
                 new Grant("token:reader", List.of(AuthFixtures.rule(AccessVerb.DISCOVER, "ord*")), "", Grant.NEVER, "");
