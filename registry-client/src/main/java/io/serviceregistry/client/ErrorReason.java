@@ -123,5 +123,7 @@ public enum ErrorReason {
     /** A conditional override would leave a service without a healthy instance. */
     LAST_HEALTHY_INSTANCE,
     /** The namespace that should be deleted stores nothing. */
-    NAMESPACE_NOT_FOUND
+    NAMESPACE_NOT_FOUND,
+    /** The override was changed after the preview on which the write was conditional. */
+    OVERRIDE_CHANGED
 }

@@ -36,7 +36,7 @@ final class Normalizer {
             new Rule("(?m)^CALLER +ADDRESS +PROTOCOL +OPERATION +REQ/S +REQUESTS +ERRORS\n.*", "<table of one caller>"),
             new Rule("[\\d.]+( requests per second)", "<rate>$1"),
             field("command_index", "\\d+", "<index>"),
-            field("resume_tag|members_version", "[1-9]\\d*", "<tag>"),
+            field("resume_tag|members_version|etag", "[1-9]\\d*", "<tag>"),
             field("(?:state_)?digest", "\\p{XDigit}{16}", "<digest>"),
             field("content", "[\\w+/=]+", "<backup>"),
             field("bytes", "\\d{4,}", "<size>"),

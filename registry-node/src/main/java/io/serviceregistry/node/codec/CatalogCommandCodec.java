@@ -63,21 +63,23 @@ final class CatalogCommandCodec {
         formats.encoder(ClearOverride.class, CatalogCommandCodec::encodeClearOverride);
         formats.decoder(CommandCase.CLEAR_OVERRIDE, LoggedCommand::getClearOverride, proto -> {
             require(proto.hasKey(), proto, "key");
-            return new ClearOverride(OverrideScope.of(SharedTypesCodec.key(proto.getKey())));
+            return new ClearOverride(OverrideScope.of(SharedTypesCodec.key(proto.getKey())), proto.getIfEtag());
         });
         formats.decoder(CommandCase.CLEAR_WIDE_OVERRIDE, LoggedCommand::getClearWideOverride, proto -> {
             require(proto.hasScope(), proto, "scope");
-            return new ClearOverride(OverrideScopeCodec.wide(proto.getScope()));
+            return new ClearOverride(OverrideScopeCodec.wide(proto.getScope()), proto.getIfEtag());
         });
         formats.encoder(
                 ReleaseHold.class,
                 (command, out) -> out.getReleaseHoldBuilder()
+                        .setIfAvailable(command.ifAvailable())
                         .setNamespace(text(command.service().namespace(), "namespace"))
                         .setService(text(command.service().service(), "service")));
         formats.decoder(
                 CommandCase.RELEASE_HOLD,
                 LoggedCommand::getReleaseHold,
-                proto -> new ReleaseHold(new ServiceKey(proto.getNamespace(), proto.getService())));
+                proto -> new ReleaseHold(
+                        new ServiceKey(proto.getNamespace(), proto.getService()), proto.getIfAvailable()));
         formats.encoder(
                 ExtendHold.class,
                 (command, out) -> out.getExtendHoldBuilder()
@@ -202,6 +204,7 @@ final class CatalogCommandCodec {
                     .setExpiresAfterMillis(command.expiresAfterMillis())
                     .setIfAvailable(command.ifAvailable())
                     .setVacantMillis(command.vacantMillis())
+                    .setIfEtag(command.ifEtag())
                     .addAllExceptServices(OverrideScopeCodec.toProto(command.exceptions()));
         } else {
             out.getSetOverrideBuilder()
@@ -210,7 +213,8 @@ final class CatalogCommandCodec {
                     .setReason(reason)
                     .setOwner(owner)
                     .setExpiresAfterMillis(command.expiresAfterMillis())
-                    .setIfAvailable(command.ifAvailable());
+                    .setIfAvailable(command.ifAvailable())
+                    .setIfEtag(command.ifEtag());
         }
     }
 
@@ -223,7 +227,9 @@ final class CatalogCommandCodec {
                 proto.getOwner(),
                 proto.getExpiresAfterMillis(),
                 List.of(),
-                proto.getIfAvailable());
+                proto.getIfAvailable(),
+                0,
+                proto.getIfEtag());
     }
 
     private static SetOverride setWideOverride(SetWideOverride proto) {
@@ -236,14 +242,19 @@ final class CatalogCommandCodec {
                 proto.getExpiresAfterMillis(),
                 OverrideScopeCodec.services(proto.getExceptServicesList()),
                 proto.getIfAvailable(),
-                proto.getVacantMillis());
+                proto.getVacantMillis(),
+                proto.getIfEtag());
     }
 
     private static void encodeClearOverride(ClearOverride command, LoggedCommand.Builder out) {
         if (command.scope().isWide()) {
-            out.getClearWideOverrideBuilder().setScope(OverrideScopeCodec.wide(command.scope()));
+            out.getClearWideOverrideBuilder()
+                    .setScope(OverrideScopeCodec.wide(command.scope()))
+                    .setIfEtag(command.ifEtag());
         } else {
-            out.getClearOverrideBuilder().setKey(OverrideScopeCodec.key(command.scope()));
+            out.getClearOverrideBuilder()
+                    .setKey(OverrideScopeCodec.key(command.scope()))
+                    .setIfEtag(command.ifEtag());
         }
     }
 }

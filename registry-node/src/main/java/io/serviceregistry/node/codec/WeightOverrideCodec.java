@@ -28,7 +28,8 @@ final class WeightOverrideCodec {
                         .setWeight(command.weight())
                         .setReason(text(command.reason(), "reason"))
                         .setOwner(text(command.owner(), "owner"))
-                        .setExpiresAfterMillis(command.expiresAfterMillis()));
+                        .setExpiresAfterMillis(command.expiresAfterMillis())
+                        .setIfEtag(command.ifEtag()));
         formats.decoder(CommandCase.SET_WEIGHT_OVERRIDE, LoggedCommand::getSetWeightOverride, proto -> {
             require(proto.hasScope(), proto, "scope");
             return new SetWeightOverride(
@@ -36,7 +37,8 @@ final class WeightOverrideCodec {
                     proto.getWeight(),
                     proto.getReason(),
                     proto.getOwner(),
-                    proto.getExpiresAfterMillis());
+                    proto.getExpiresAfterMillis(),
+                    proto.getIfEtag());
         });
         formats.encoder(ShiftTraffic.class, WeightOverrideCodec::encodeShift);
         formats.decoder(CommandCase.SHIFT_TRAFFIC, LoggedCommand::getShiftTraffic, proto -> {
@@ -48,7 +50,8 @@ final class WeightOverrideCodec {
                     proto.hasReason() ? proto.getReason() : null,
                     proto.getOwner(),
                     proto.hasExpiresAfterMillis() ? proto.getExpiresAfterMillis() : null,
-                    proto.getIfAvailable());
+                    proto.getIfAvailable(),
+                    proto.getIfEtag());
         });
         formats.encoder(
                 CorrectShare.class,
@@ -97,7 +100,8 @@ final class WeightOverrideCodec {
                 .setScope(toProto(command.scope()))
                 .setWeight(command.weight())
                 .setOwner(text(command.owner(), "owner"))
-                .setIfAvailable(command.ifAvailable());
+                .setIfAvailable(command.ifAvailable())
+                .setIfEtag(command.ifEtag());
         if (command.share() != null) {
             proto.setShare(toProto(command.share()));
         }

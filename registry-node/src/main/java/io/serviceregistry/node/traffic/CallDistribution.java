@@ -2,12 +2,15 @@ package io.serviceregistry.node.traffic;
 
 import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.ServiceWeights;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The instances of a service that get calls, each with its effective weight. Ignores warm-ups. */
 record CallDistribution(List<Recipient> recipients) {
@@ -29,6 +32,10 @@ record CallDistribution(List<Recipient> recipients) {
                 .map(Instance::declaredSpec)
                 .map(spec -> new Recipient(spec, Objects.requireNonNullElse(weights.effectiveFor(spec), spec.weight())))
                 .toList());
+    }
+
+    Set<InstanceKey> keys() {
+        return recipients.stream().map(each -> each.spec().key()).collect(Collectors.toSet());
     }
 
     /** Returns the share of a group, or 0 if no instance gets calls. */

@@ -6,7 +6,6 @@ import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ServiceWeights;
 import io.serviceregistry.node.core.catalog.StatusOverride;
-import io.serviceregistry.node.core.catalog.StoredSelector;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.ArrayList;
@@ -29,9 +28,14 @@ import java.util.stream.Stream;
  * @param services the services that lose most of their healthy instances, starting with those that lose all
  * @param uncovered the number of healthy instances that match in each other namespace
  * @param splits where the calls go in each affected service that has groups, starting with those in which a group exceeds its target
+ * @param stillUnavailable the services that the stored override of the same scope has emptied, and that stay empty
  */
 public record DrainPreview(
-        int registered, List<HealthyChange> services, SortedMap<String, Integer> uncovered, List<SplitChange> splits) {
+        int registered,
+        List<HealthyChange> services,
+        SortedMap<String, Integer> uncovered,
+        List<SplitChange> splits,
+        List<ServiceKey> stillUnavailable) {
     /** Returns the preview for a caller that may discover all {@code visible} services. */
     public static DrainPreview of(CatalogView view, StatusOverride override, Predicate<ServiceKey> visible) {
         return of(view, override, visible, visible);
@@ -53,8 +57,8 @@ public record DrainPreview(
                 view.image().overrides().plus(scope, override);
         List<HealthyChange> services = new ArrayList<>();
         List<SplitChange> splits = new ArrayList<>();
-        PreviewGroup requested =
-                PreviewGroup.of(scope instanceof InstanceGroup group ? group.selector() : StoredSelector.ALL);
+        List<ServiceKey> stillUnavailable = new ArrayList<>();
+        PreviewGroup requested = PreviewGroup.of(scope);
         int registered = 0;
         for (Map.Entry<ServiceKey, Set<String>> selected :
                 idsByService(view, scope).entrySet()) {
@@ -67,18 +71,26 @@ public record DrainPreview(
                 continue;
             }
             List<InstanceView> before = view.instancesOf(service);
-            List<InstanceView> after = before.stream()
-                    .map(now -> ids.contains(now.instance().key().instanceId())
-                            ? new InstanceView(
-                                    now.instance(),
-                                    StatusOverride.effectiveFor(overrides, now.instance()),
-                                    now.preserved())
-                            : now)
-                    .toList();
-            services.add(HealthyChange.of(service, before, weights, after));
+            List<InstanceView> after = under(overrides, before, ids);
+            HealthyChange change = HealthyChange.of(service, before, weights, after);
+            services.add(change);
+            if (change.before() == 0
+                    && change.after() == 0
+                    && view.image().overrides().containsKey(scope)) {
+                List<InstanceView> spared = under(view.image().overrides().minus(scope), before, ids);
+                if (weights.healthy(spared::stream).findAny().isPresent()) {
+                    stillUnavailable.add(service);
+                }
+            }
             if (!groups.isEmpty() && (!override.excepts(service) || !after.equals(before))) {
                 CallDistribution calls = CallDistribution.under(ShareSolver.solve(weights, after), after);
-                splits.add(SplitChange.of(service, groups, before, calls, discoverable.test(service)));
+                splits.add(SplitChange.of(
+                        service,
+                        groups,
+                        before,
+                        calls,
+                        discoverable.test(service),
+                        view.image().timeMillis()));
             }
         }
         splits.sort(Comparator.comparing(split -> !split.exceedsTarget()));
@@ -89,10 +101,22 @@ public record DrainPreview(
                         .sorted(Comparator.comparing(change -> !change.empties()))
                         .toList(),
                 scope.findService().isPresent() ? new TreeMap<>() : uncovered(view, scope, visible),
-                splits);
+                splits,
+                stillUnavailable);
     }
 
-    private static SortedMap<ServiceKey, Set<String>> idsByService(CatalogView view, OverrideScope scope) {
+    /** Returns the instances of a service with other status overrides, which differ only for the instances with the given ids. */
+    static List<InstanceView> under(
+            NavigableMap<OverrideScope, StatusOverride> overrides, List<InstanceView> instances, Set<String> ids) {
+        return instances.stream()
+                .map(now -> ids.contains(now.instance().key().instanceId())
+                        ? new InstanceView(
+                                now.instance(), StatusOverride.effectiveFor(overrides, now.instance()), now.preserved())
+                        : now)
+                .toList();
+    }
+
+    static SortedMap<ServiceKey, Set<String>> idsByService(CatalogView view, OverrideScope scope) {
         SortedMap<ServiceKey, Set<String>> ids = new TreeMap<>();
         view.instancesIn(scope)
                 .map(Instance::key)

@@ -3,10 +3,13 @@ package io.serviceregistry.node.traffic;
 import io.serviceregistry.internal.SelectorSyntax;
 import io.serviceregistry.internal.SelectorSyntax.Subject;
 import io.serviceregistry.internal.SelectorSyntax.Term;
+import io.serviceregistry.node.core.catalog.InstanceGroup;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ServiceWeights;
 import io.serviceregistry.node.core.catalog.StoredSelector;
 import io.serviceregistry.node.core.catalog.WeightOverride;
+import io.serviceregistry.node.core.catalog.WeightScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -42,6 +45,19 @@ record PreviewGroup(
 
     static PreviewGroup of(StoredSelector selector) {
         return new PreviewGroup("", selector.text(), null, selector::matches);
+    }
+
+    /** Returns the group that a request for a status override names. */
+    static PreviewGroup of(OverrideScope scope) {
+        return of(scope instanceof InstanceGroup group ? group.selector() : StoredSelector.ALL);
+    }
+
+    /** Returns the group of a weight override that is being cleared, and so has no target. */
+    static PreviewGroup of(WeightScope scope) {
+        String id = scope.instanceId();
+        return id.isEmpty()
+                ? of(new StoredSelector(scope.selector()))
+                : new PreviewGroup(id, "", null, spec -> id.equals(spec.key().instanceId()));
     }
 
     /** Returns the groups that the service's weight overrides and the request name. A request for all instances names none. */

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param percent their share of the calls
  * @param warnings why they do not get the requested share or weight
  * @param split where the calls go, or null if the service has no groups
+ * @param factor what the shares multiply every fixed weight by
+ * @param previousWeight the current weight of the selected instances without the factor, or 0 if they have no common one
  */
 public record ShiftPreview(
         WeightOverride override,
@@ -37,7 +39,9 @@ public record ShiftPreview(
         double percent,
         HealthyChange healthy,
         List<String> warnings,
-        @Nullable SplitChange split) {
+        @Nullable SplitChange split,
+        int factor,
+        int previousWeight) {
     /** The error above which a share counts as missed, relative to the smaller of the share and the rest. */
     private static final double MAX_ERROR = 0.1;
 
@@ -97,7 +101,30 @@ public record ShiftPreview(
                 groups.isEmpty()
                         ? null
                         : SplitChange.of(
-                                service, groups, instances, CallDistribution.under(weights, instances), discoverable));
+                                service,
+                                groups,
+                                instances,
+                                CallDistribution.under(weights, instances),
+                                discoverable,
+                                view.image().timeMillis()),
+                weights.restFactor(),
+                commonWeight(stored, selected));
+    }
+
+    private static int commonWeight(ServiceWeights weights, List<Row> rows) {
+        Set<Integer> all = rows.stream()
+                .map(row -> withoutFactor(weights, row.view().instance().declaredSpec()))
+                .collect(Collectors.toSet());
+        return all.size() == 1 ? all.iterator().next() : 0;
+    }
+
+    /** Returns the fixed weight that comes closest to the effective one. The weight of a share already includes the factor. */
+    private static int withoutFactor(ServiceWeights weights, InstanceSpec declared) {
+        WeightOverride applied = weights.appliedTo(declared);
+        if (applied != null && applied.hasPartialShare()) {
+            return Math.max(1, Math.round((float) applied.weight() / weights.restFactor()));
+        }
+        return applied == null || applied.share() != null ? declared.weight() : applied.weight();
     }
 
     private static Stream<String> warnings(

@@ -116,6 +116,7 @@ final class RoutePermissionTable {
             OPERATE   READ           NAMED      POST   /v1/overrides:drain {'group': {'namespace': '$ns', 'service': '$service', 'selector': 'old'}}
             OPERATE   OVERRULE       NAMED      POST   /v1/overrides:undrain {'group': {'namespace': '$ns', 'service': '$service', 'selector': 'old'}}
             OPERATE   READ           NAMED      POST   SERVICE/traffic {'selector': 'new', 'share_percent': 50}
+            OPERATE   READ           NAMED      GET    /v1/overrides:previewClear?group.namespace=$ns&group.service=$service
             OPERATE   OVERRULE       BROAD      PUT    NS/quota {'max_instances': 1000000}
             ADMIN     OVERRULE       BROAD      DELETE /v1/namespaces/$ns-unused
             OPERATE   OVERRULE       NAMED      PUT    SERVICE/hold {'min_remaining_millis': 60000}

@@ -110,13 +110,17 @@ class GoldenFormatTest {
             FeatureLevel.REMEMBERED_REPLICAS,
             List.of(new SetReplicaWait(7, 298_000)),
             FeatureLevel.CONFINED_PROBES,
-            List.of(
-                    new DeregisterInstance(InstanceKey.of("default", "payments", "i-1"), 40_771, "exit code 3", true),
-                    TrafficSamples.HOST_DRAIN,
-                    TokenSamples.ROTATION,
-                    TokenSamples.USES,
-                    new DeleteNamespace("shop", true),
-                    new RegisterInstance(SampleStateImages.confined(), Condition.KEEP_LEASE, 0)),
+            Stream.concat(
+                            Stream.of(
+                                    new DeregisterInstance(
+                                            InstanceKey.of("default", "payments", "i-1"), 40_771, "exit code 3", true),
+                                    TrafficSamples.HOST_DRAIN,
+                                    TokenSamples.ROTATION,
+                                    TokenSamples.USES,
+                                    new DeleteNamespace("shop", true),
+                                    new RegisterInstance(SampleStateImages.confined(), Condition.KEEP_LEASE, 0)),
+                            TrafficSamples.CONDITIONAL.stream())
+                    .toList(),
             FeatureLevel.WEIGHTS,
             Stream.concat(
                             WeightSamples.COMMANDS.stream(),

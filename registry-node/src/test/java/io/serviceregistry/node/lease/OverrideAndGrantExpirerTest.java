@@ -37,7 +37,8 @@ class OverrideAndGrantExpirerTest {
             0,
             List.of(),
             false,
-            3_000);
+            3_000,
+            0);
 
     private final ManualReplicator log = new ManualReplicator();
     private final OverrideAndGrantExpirer expirer = new OverrideAndGrantExpirer();

@@ -271,7 +271,9 @@ public final class RandomLog {
             case 15:
                 return image.featureLevel() >= FeatureLevel.EXTENDED_PRESERVATION && oneIn(2)
                         ? new ExtendHold(key().service(), number(random.nextLong(20_000)))
-                        : new ReleaseHold(key().service());
+                        : new ReleaseHold(
+                                key().service(),
+                                image.featureLevel() >= FeatureLevel.CONDITIONAL_OVERRIDES && oneIn(2));
             case 16:
                 return new EndDue(number(proposerTerm()));
             case 17:

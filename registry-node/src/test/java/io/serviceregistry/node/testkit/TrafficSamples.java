@@ -3,6 +3,7 @@ package io.serviceregistry.node.testkit;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceGroup;
 import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.OverrideEtag;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.StoredSelector;
@@ -10,7 +11,9 @@ import io.serviceregistry.node.core.catalog.WeightOverride;
 import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.CorrectShare;
+import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
 import io.serviceregistry.node.core.catalog.command.ShiftTraffic;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
@@ -49,7 +52,19 @@ public final class TrafficSamples {
             0,
             List.of(),
             false,
-            14_400_000);
+            14_400_000,
+            OverrideEtag.ANY);
+
+    /** One command of each log message that can have a condition. */
+    public static final List<Command> CONDITIONAL = List.of(
+            DRAIN.withIfEtag(7_001),
+            new SetOverride(OverrideScope.of(Fixtures.key("web/w1")), DeclaredInstanceStatus.DOWN, "", "", 0)
+                    .withIfEtag(OverrideEtag.ABSENT),
+            new ClearOverride(DRAIN.scope(), 7_002),
+            new ClearOverride(OverrideScope.of(Fixtures.key("web/w1")), 7_003),
+            new ShiftTraffic(CANARIES, 12, null, null, "", null, false, 7_004),
+            SetWeightOverride.clear(CANARIES).withIfEtag(7_005),
+            new ReleaseHold(Fixtures.service("web"), true));
 
     public static final StatusOverride GROUP_OVERRIDE = DRAIN.toOverride(0);
 
@@ -67,6 +82,24 @@ public final class TrafficSamples {
 
     /** Returns a command for the instances of {@link RandomLog}. Overrides are short, so that they do not drain everything. */
     static Command randomCommand(SplittableRandom random, long term, InstanceKey key, StateImage image) {
+        Command command = unconditionalCommand(random, term, key, image);
+        if (image.featureLevel() < FeatureLevel.CONDITIONAL_OVERRIDES || random.nextBoolean()) {
+            return command;
+        }
+        long error = oneOf(random, 0, 0, 1);
+        return switch (command) {
+            case SetOverride set ->
+                set.withIfEtag(OverrideEtag.of(image.overrides().get(set.scope())) + error);
+            case ClearOverride clear ->
+                new ClearOverride(
+                        clear.scope(), OverrideEtag.of(image.overrides().get(clear.scope())) + error);
+            case ShiftTraffic shift ->
+                shift.withIfEtag(OverrideEtag.of(image.weightOverrides().get(shift.scope())) + error);
+            default -> command;
+        };
+    }
+
+    private static Command unconditionalCommand(SplittableRandom random, long term, InstanceKey key, StateImage image) {
         String selector = oneOf(random, "", "blue", "version=1", "version!=2");
         WeightScope scope = new WeightScope(key.service(), selector.isEmpty() ? key.instanceId() : "", selector);
         var share = new WeightOverride.Share(oneOf(random, 0, 500, 5_000, 10_000), oneOf(random, 0, 1, 10));
@@ -79,7 +112,16 @@ public final class TrafficSamples {
                 oneOf(random, "", "zone-1"),
                 new StoredSelector(selector));
         if (image.featureLevel() >= FeatureLevel.VACANT_HOSTS && !group.host().isEmpty() && random.nextInt(6) == 0) {
-            return new SetOverride(group, DeclaredInstanceStatus.DRAINING, "why", "who", 0, List.of(), false, lifetime);
+            return new SetOverride(
+                    group,
+                    DeclaredInstanceStatus.DRAINING,
+                    "why",
+                    "who",
+                    0,
+                    List.of(),
+                    false,
+                    lifetime,
+                    OverrideEtag.ANY);
         }
         return switch (random.nextInt(6)) {
             case 0, 1 ->

@@ -83,12 +83,14 @@ class SplitChangeTest {
                                 WEB,
                                 List.of(
                                         new Group("", "version=2", 20, 100, 20.0),
-                                        new Group("", "version=1", 80, 0, null))),
+                                        new Group("", "version=1", 80, 0, null)),
+                                0),
                         new SplitChange(
                                 Fixtures.service("api"),
                                 List.of(
                                         new Group("", "version=2", 20, 20, 20.0),
-                                        new Group("", "version=1", 80, 80, null))));
+                                        new Group("", "version=1", 80, 80, null)),
+                                0));
         assertThat(drain(Fixtures.zone("a"))).as("the same drain again").anyMatch(SplitChange::exceedsTarget);
     }
 

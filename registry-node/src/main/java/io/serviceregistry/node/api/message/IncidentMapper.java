@@ -64,6 +64,8 @@ public final class IncidentMapper {
                 .setLiveInstances(service.live())
                 .setMinLiveInstances(service.minLive())
                 .addAllZones(service.zones())
+                .setHealthyInstances(service.healthy())
+                .setHealthyAfterRelease(service.healthyAfterRelease())
                 .build();
     }
 }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.api.message;
 
+import io.serviceregistry.node.traffic.ClearPreview;
 import io.serviceregistry.node.traffic.DrainPreview;
 import io.serviceregistry.node.traffic.HealthyChange;
 import io.serviceregistry.node.traffic.ShiftPreview;
@@ -7,10 +8,12 @@ import io.serviceregistry.node.traffic.SplitChange;
 import io.serviceregistry.proto.v1.AffectedService;
 import io.serviceregistry.proto.v1.DrainResponse;
 import io.serviceregistry.proto.v1.GroupShare;
+import io.serviceregistry.proto.v1.PreviewClearResponse;
 import io.serviceregistry.proto.v1.ShiftTrafficResponse;
 import io.serviceregistry.proto.v1.TrafficSplit;
+import java.util.List;
 
-/** Converts the previews of overrides to the responses of the public API, which then lack only the fields that describe the write. */
+/** Converts the previews of overrides to the responses of the public API, which then lack only the fields that describe the write and the stored override. */
 public final class TrafficPreviewMapper {
     /** Bounds each list of a response, like a page. */
     private static final int MAX_LISTED = 1_000;
@@ -26,20 +29,28 @@ public final class TrafficPreviewMapper {
                 .setEmptiedServices((int) preview.services().stream()
                         .filter(HealthyChange::empties)
                         .count());
-        preview.services().stream()
-                .limit(MAX_LISTED)
-                .map(TrafficPreviewMapper::affected)
-                .forEach(response::addServices);
+        response.addAllServices(affected(preview.services()));
         preview.uncovered().entrySet().stream()
                 .limit(MAX_LISTED)
                 .forEach(each -> response.addUncoveredNamespacesBuilder()
                         .setNamespace(each.getKey())
                         .setInstances(each.getValue()));
-        preview.splits().stream()
-                .limit(MAX_SPLITS)
-                .map(TrafficPreviewMapper::split)
-                .forEach(response::addTrafficSplits);
-        return response.setOmittedTrafficSplits(preview.splits().size() - response.getTrafficSplitsCount());
+        preview.stillUnavailable().stream()
+                .limit(MAX_LISTED)
+                .forEach(key -> response.addStillUnavailableServicesBuilder()
+                        .setNamespace(key.namespace())
+                        .setService(key.service()));
+        return response.addAllTrafficSplits(splits(preview.splits()))
+                .setOmittedTrafficSplits(omitted(preview.splits()));
+    }
+
+    public static PreviewClearResponse.Builder clear(ClearPreview preview) {
+        return PreviewClearResponse.newBuilder()
+                .setRegistered(preview.registered())
+                .setResumed(preview.resumed())
+                .addAllServices(affected(preview.services()))
+                .addAllTrafficSplits(splits(preview.splits()))
+                .setOmittedTrafficSplits(omitted(preview.splits()));
     }
 
     public static ShiftTrafficResponse.Builder shift(ShiftPreview preview) {
@@ -48,11 +59,20 @@ public final class TrafficPreviewMapper {
                 .setRegistered(preview.registered())
                 .setResultingSharePercent(preview.percent())
                 .setService(affected(preview.healthy()))
+                .setWeightFactor(preview.factor())
+                .setPreviousWeight(preview.previousWeight())
                 .addAllWarnings(preview.warnings());
         if (preview.split() != null) {
             response.setTrafficSplit(split(preview.split()));
         }
         return response;
+    }
+
+    private static List<AffectedService> affected(List<HealthyChange> changes) {
+        return changes.stream()
+                .limit(MAX_LISTED)
+                .map(TrafficPreviewMapper::affected)
+                .toList();
     }
 
     private static AffectedService affected(HealthyChange change) {
@@ -64,10 +84,22 @@ public final class TrafficPreviewMapper {
                 .build();
     }
 
+    private static List<TrafficSplit> splits(List<SplitChange> changes) {
+        return changes.stream()
+                .limit(MAX_SPLITS)
+                .map(TrafficPreviewMapper::split)
+                .toList();
+    }
+
+    private static int omitted(List<SplitChange> changes) {
+        return Math.max(0, changes.size() - MAX_SPLITS);
+    }
+
     private static TrafficSplit split(SplitChange change) {
         TrafficSplit.Builder split = TrafficSplit.newBuilder()
                 .setNamespace(change.service().namespace())
-                .setService(change.service().service());
+                .setService(change.service().service())
+                .setWarmupEndsAtMillis(change.warmupEndsAtMillis());
         for (SplitChange.Group group : change.groups()) {
             GroupShare.Builder share = split.addGroupsBuilder()
                     .setInstanceId(group.instanceId())

@@ -160,9 +160,10 @@ public final class OverrideOperations {
     public CompletableFuture<ClearWeightOverrideResponse> clearWeightOverride(
             ApiCaller caller, ClearWeightOverrideRequest request) {
         SetWeightOverride command = SetWeightOverride.clear(WeightValidator.scope(new WeightScope(
-                new ServiceKey(request.getNamespace(), request.getService()),
-                request.getInstanceId(),
-                request.getSelector())));
+                        new ServiceKey(request.getNamespace(), request.getService()),
+                        request.getInstanceId(),
+                        request.getSelector())))
+                .withIfEtag(request.getIfEtag());
         return submit(caller, RequestFields.requestId(request.hasRequestId(), request.getRequestId()), command)
                 .thenApply(position -> ClearWeightOverrideResponse.newBuilder()
                         .setHeader(headers.of(position))
@@ -184,7 +185,8 @@ public final class OverrideOperations {
     /** Ends self-preservation for a service. */
     public CompletableFuture<ReleaseHoldResponse> releaseHold(ApiCaller caller, ReleaseHoldRequest request) {
         ReleaseHold command = new ReleaseHold(
-                InstanceValidator.service("", new ServiceKey(request.getNamespace(), request.getService())));
+                InstanceValidator.service("", new ServiceKey(request.getNamespace(), request.getService())),
+                request.getIfAvailable());
         return submit(caller, RequestFields.requestId(request.hasRequestId(), request.getRequestId()), command)
                 .thenApply(position -> ReleaseHoldResponse.newBuilder()
                         .setHeader(headers.of(position))

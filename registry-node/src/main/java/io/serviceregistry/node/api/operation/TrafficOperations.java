@@ -2,6 +2,7 @@ package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.message.InstanceProtoMapper;
 import io.serviceregistry.node.api.message.RequestFields;
 import io.serviceregistry.node.api.message.ResponseHeaderMapper;
 import io.serviceregistry.node.api.message.TrafficPreviewMapper;
@@ -15,7 +16,10 @@ import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.WeightValidator;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
+import io.serviceregistry.node.core.catalog.OverrideEtag;
 import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.WeightOverride;
 import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
@@ -24,12 +28,16 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.replication.WritePriority;
+import io.serviceregistry.node.traffic.ClearPreview;
 import io.serviceregistry.node.traffic.DrainPreview;
 import io.serviceregistry.node.traffic.ShiftPreview;
 import io.serviceregistry.proto.v1.DrainRequest;
 import io.serviceregistry.proto.v1.DrainResponse;
 import io.serviceregistry.proto.v1.InstanceGroup;
+import io.serviceregistry.proto.v1.PreviewClearRequest;
+import io.serviceregistry.proto.v1.PreviewClearResponse;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.ShiftTrafficRequest;
 import io.serviceregistry.proto.v1.ShiftTrafficResponse;
@@ -40,9 +48,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** API operations that preview an override, and then set it. Thread-safe and non-blocking. They fail like a read or like a write. */
+/** API operations that preview an override, and then set or clear it. Thread-safe and non-blocking. They fail like a read or like a write. */
 public final class TrafficOperations {
     /** How long a host's override stays without instances. It outlasts a maintenance, but must not pass to a later machine with the same address. */
     private static final Duration HOST_LIFETIME = Duration.ofHours(4);
@@ -79,11 +89,20 @@ public final class TrafficOperations {
                                     command.toOverride(from.view().image().timeMillis()),
                                     from.permissions()::canSeeIncidents,
                                     from.permissions()::canDiscover);
+                            StatusOverride stored =
+                                    from.view().image().overrides().get(command.scope());
+                            var response = TrafficPreviewMapper.drain(preview)
+                                    .setExpiresAfterMillis(command.expiresAfterMillis())
+                                    .setEtag(
+                                            request.getDryRun()
+                                                    ? issued(OverrideEtag.of(stored), from)
+                                                    : OverrideEtag.ANY);
+                            if (stored != null) {
+                                response.setPrevious(InstanceProtoMapper.listedOverride(stored));
+                            }
                             return write(caller, id, request.getDryRun() ? null : command, from)
-                                    .thenApply(header -> TrafficPreviewMapper.drain(preview)
-                                            .setHeader(header)
-                                            .setExpiresAfterMillis(command.expiresAfterMillis())
-                                            .build());
+                                    .thenApply(
+                                            header -> response.setHeader(header).build());
                         },
                         scans);
     }
@@ -91,7 +110,10 @@ public final class TrafficOperations {
     /** Removes the status override of a group. */
     public CompletableFuture<UndrainResponse> undrain(ApiCaller caller, UndrainRequest request) {
         var id = RequestFields.requestId(request.hasRequestId(), request.getRequestId());
-        return submit(caller, id, new ClearOverride(InstanceValidator.scope(scope(request.getGroup()))))
+        return submit(
+                        caller,
+                        id,
+                        new ClearOverride(InstanceValidator.scope(scope(request.getGroup())), request.getIfEtag()))
                 .thenApply(
                         header -> UndrainResponse.newBuilder().setHeader(header).build());
     }
@@ -110,18 +132,66 @@ public final class TrafficOperations {
                         from -> {
                             from.requireWaitingCaller();
                             var image = from.view().image();
+                            WeightOverride stored = image.weightOverrides().get(scope);
                             ShiftPreview preview = ShiftPreview.of(
-                                    from.view(),
-                                    command.appliedTo(image.weightOverrides().get(scope), image.timeMillis()),
-                                    from.permissions());
+                                    from.view(), command.appliedTo(stored, image.timeMillis()), from.permissions());
+                            var response = TrafficPreviewMapper.shift(preview)
+                                    .setEtag(
+                                            request.getDryRun()
+                                                    ? issued(OverrideEtag.of(stored), from)
+                                                    : OverrideEtag.ANY);
+                            if (stored != null) {
+                                response.setPrevious(InstanceProtoMapper.weightOverride(stored));
+                            }
                             ShiftTraffic derived =
                                     request.getDryRun() ? null : command.withWeightOf(preview.override());
                             return write(caller, id, derived, from)
-                                    .thenApply(header -> TrafficPreviewMapper.shift(preview)
-                                            .setHeader(header)
-                                            .build());
+                                    .thenApply(
+                                            header -> response.setHeader(header).build());
                         },
                         scans);
+    }
+
+    /** Previews the removal of a status override or a weight override. */
+    public CompletableFuture<Supplier<PreviewClearResponse>> previewClear(
+            ApiCaller caller, PreviewClearRequest request) {
+        RequiredPermission permission;
+        Function<AuthorizedReadView, PreviewClearResponse.Builder> preview;
+        if (request.getWeight()) {
+            WeightScope scope = weightScope(request.getGroup());
+            permission = scope.enclosing().requiredPermission();
+            preview = from -> previewClear(scope, from);
+        } else {
+            OverrideScope scope = InstanceValidator.scope(scope(request.getGroup()));
+            permission = scope.requiredPermission();
+            preview = from -> previewClear(scope, from);
+        }
+        return reads.view(caller, permission, RequestFields.read(request.getRead()))
+                .thenApplyAsync(
+                        from -> {
+                            from.requireWaitingCaller();
+                            return preview.apply(from).setHeader(headers.of(from))::build;
+                        },
+                        scans);
+    }
+
+    private static PreviewClearResponse.Builder previewClear(OverrideScope scope, AuthorizedReadView from) {
+        StatusOverride stored = from.view().image().overrides().get(scope);
+        var response = TrafficPreviewMapper.clear(ClearPreview.of(from.view(), scope, from.permissions()::canDiscover))
+                .setEtag(issued(OverrideEtag.of(stored), from));
+        return stored == null ? response : response.setStatusOverride(InstanceProtoMapper.listedOverride(stored));
+    }
+
+    private static PreviewClearResponse.Builder previewClear(WeightScope scope, AuthorizedReadView from) {
+        WeightOverride stored = from.view().image().weightOverrides().get(scope);
+        var response = TrafficPreviewMapper.clear(ClearPreview.of(from.view(), scope, from.permissions()::canDiscover))
+                .setEtag(issued(OverrideEtag.of(stored), from));
+        return stored == null ? response : response.setWeightOverride(InstanceProtoMapper.weightOverride(stored));
+    }
+
+    /** Withholds a tag while a node of an earlier release may be running, because its gRPC API would ignore the condition. */
+    private static long issued(long etag, AuthorizedReadView from) {
+        return from.view().featureLevel() >= FeatureLevel.CONDITIONAL_OVERRIDES ? etag : OverrideEtag.ANY;
     }
 
     private static SetOverride command(DrainRequest request) {
@@ -139,7 +209,8 @@ public final class TrafficOperations {
                 request.getExpiresAfterMillis(),
                 InstanceGroupValidator.exceptions(scope, exceptions),
                 request.getIfAvailable() && !request.getDryRun(),
-                !request.hasExpiresAfterMillis() && scope.findHost().isPresent() ? HOST_LIFETIME.toMillis() : 0);
+                !request.hasExpiresAfterMillis() && scope.findHost().isPresent() ? HOST_LIFETIME.toMillis() : 0,
+                request.getDryRun() ? OverrideEtag.ANY : request.getIfEtag());
     }
 
     private static ShiftTraffic command(ShiftTrafficRequest request) {
@@ -156,7 +227,17 @@ public final class TrafficOperations {
                 request.hasReason() ? request.getReason() : null,
                 request.getOwner(),
                 request.hasExpiresAfterMillis() ? request.getExpiresAfterMillis() : null,
-                request.getIfAvailable());
+                request.getIfAvailable(),
+                request.getDryRun() ? OverrideEtag.ANY : request.getIfEtag());
+    }
+
+    private static WeightScope weightScope(InstanceGroup group) {
+        if (group.getAllNamespaces() || !(group.getZone() + group.getHost()).isEmpty()) {
+            throw FieldValidationException.describing(
+                    "group", "a zone, a host or all namespaces", "one service for a weight");
+        }
+        return WeightValidator.scope(new WeightScope(
+                new ServiceKey(group.getNamespace(), group.getService()), group.getInstanceId(), group.getSelector()));
     }
 
     private static OverrideScope scope(InstanceGroup group) {

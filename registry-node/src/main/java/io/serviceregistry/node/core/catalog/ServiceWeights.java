@@ -64,6 +64,10 @@ public record ServiceWeights(TreePMap<WeightScope, WeightOverride> all, List<Rul
         return new ServiceWeights(all.plus(override.scope(), override), List.copyOf(changed), featureLevel);
     }
 
+    public ServiceWeights without(WeightScope scope) {
+        return new ServiceWeights(all.minus(scope), rulesExcept(scope), featureLevel);
+    }
+
     /** Returns these weights, in which each share of all calls drains the other instances if and only if one of its own justifies that. */
     public ServiceWeights withFallback(Supplier<Stream<InstanceView>> instances) {
         ServiceWeights weights = this;

@@ -138,6 +138,9 @@ public final class FeatureLevel {
     /** The feature level from which a namespace can be deleted. */
     public static final int NAMESPACE_DELETION = 14;
 
+    /** The feature level from which a change of an override can be conditional on the stored one, and the end of self-preservation on a healthy instance. */
+    public static final int CONDITIONAL_OVERRIDES = 14;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
     public static final int NEWEST = 14;
 

@@ -110,7 +110,7 @@ class ApiCommandSubmitterTest {
     @Test
     void rejectsACommandAboveTheFeatureLevel() {
         SetOverride command =
-                new SetOverride(Fixtures.zone("a"), DeclaredInstanceStatus.DOWN, "", "", 0, List.of(), false, 1_000);
+                new SetOverride(Fixtures.zone("a"), DeclaredInstanceStatus.DOWN, "", "", 0, List.of(), false, 1_000, 0);
         log.startOverAt(FeatureLevel.VACANT_HOSTS - 1);
         assertThatThrownBy(
                         () -> submissions.submit(CALLER, ApiRequestKind.OVERRULE, WritePriority.LEAVE, null, command))

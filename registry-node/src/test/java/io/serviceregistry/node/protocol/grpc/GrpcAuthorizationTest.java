@@ -87,6 +87,8 @@ class GrpcAuthorizationTest {
             Drain                     OPERATE   READ           BROAD      group { NS host: '10.9.9.9' } dry_run: true
             Undrain                   OPERATE   OVERRULE       NAMED      group { SERVICE selector: 'old' }
             ShiftTraffic              OPERATE   READ           NAMED      SERVICE selector: 'new' share_percent: 50
+            PreviewClear              OPERATE   READ           NAMED      group { SERVICE }
+            PreviewClear              OPERATE   READ           NAMED      group { SERVICE } weight: true
             SetQuota                  OPERATE   OVERRULE       BROAD      NS max_instances: 1000000
             DeleteNamespace           ADMIN     OVERRULE       BROAD      namespace: 'unused'
             DeleteNamespace           ADMIN     READ           BROAD      namespace: 'unused' dry_run: true

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.catalog.command;
 
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
+import io.serviceregistry.node.core.catalog.OverrideEtag;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.command.Command;
@@ -17,6 +18,7 @@ import java.util.List;
  * @param exceptions the services that the override leaves alone; empty for an instance
  * @param ifAvailable true to reject the command if it takes the last healthy instance of a service
  * @param vacantMillis see {@link StatusOverride#vacantMillis}; 0 unless the scope is a host and {@code expiresAfterMillis} is 0
+ * @param ifEtag the {@link OverrideEtag} that the stored override must have, or {@link OverrideEtag#ANY}
  */
 public record SetOverride(
         OverrideScope scope,
@@ -26,7 +28,8 @@ public record SetOverride(
         long expiresAfterMillis,
         List<ServiceKey> exceptions,
         boolean ifAvailable,
-        long vacantMillis)
+        long vacantMillis,
+        long ifEtag)
         implements Command {
     public SetOverride(
             OverrideScope scope, DeclaredInstanceStatus status, String reason, String owner, long expiresAfterMillis) {
@@ -41,14 +44,20 @@ public record SetOverride(
             long expiresAfterMillis,
             List<ServiceKey> exceptions,
             boolean ifAvailable) {
-        this(scope, status, reason, owner, expiresAfterMillis, exceptions, ifAvailable, 0);
+        this(scope, status, reason, owner, expiresAfterMillis, exceptions, ifAvailable, 0, OverrideEtag.ANY);
+    }
+
+    public SetOverride withIfEtag(long etag) {
+        return new SetOverride(
+                scope, status, reason, owner, expiresAfterMillis, exceptions, ifAvailable, vacantMillis, etag);
     }
 
     /** Returns the command to propose at a feature level. Below {@link FeatureLevel#VACANT_HOSTS}, every lifetime counts from now. */
     public SetOverride forLevel(int featureLevel) {
         return vacantMillis == 0 || featureLevel >= FeatureLevel.VACANT_HOSTS
                 ? this
-                : new SetOverride(scope, status, reason, owner, vacantMillis, exceptions, ifAvailable);
+                : new SetOverride(scope, status, reason, owner, vacantMillis, exceptions, ifAvailable)
+                        .withIfEtag(ifEtag);
     }
 
     public StatusOverride toOverride(long nowMillis) {
@@ -65,6 +74,9 @@ public record SetOverride(
 
     @Override
     public int requiredLevel() {
+        if (ifEtag != OverrideEtag.ANY) {
+            return FeatureLevel.CONDITIONAL_OVERRIDES;
+        }
         if (vacantMillis != 0) {
             return FeatureLevel.VACANT_HOSTS;
         }
@@ -91,6 +103,9 @@ public record SetOverride(
         }
         if (vacantMillis != 0) {
             fingerprint.add(vacantMillis);
+        }
+        if (ifEtag != OverrideEtag.ANY) {
+            fingerprint.add(-2).add(ifEtag);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.core.catalog.command;
 
+import io.serviceregistry.node.core.catalog.OverrideEtag;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.WeightOverride;
 import io.serviceregistry.node.core.catalog.WeightScope;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason null to keep the stored one
  * @param expiresAfterMillis the time until the override expires, 0 for no expiry, or null to keep the stored expiry
  * @param ifAvailable true to reject the command if it takes the last healthy instance of the service
+ * @param ifEtag the {@link OverrideEtag} that the stored override must have, or {@link OverrideEtag#ANY}
  */
 public record ShiftTraffic(
         WeightScope scope,
@@ -24,8 +26,24 @@ public record ShiftTraffic(
         @Nullable String reason,
         String owner,
         @Nullable Long expiresAfterMillis,
-        boolean ifAvailable)
+        boolean ifAvailable,
+        long ifEtag)
         implements Command {
+    public ShiftTraffic(
+            WeightScope scope,
+            int weight,
+            WeightOverride.@Nullable Share share,
+            @Nullable String reason,
+            String owner,
+            @Nullable Long expiresAfterMillis,
+            boolean ifAvailable) {
+        this(scope, weight, share, reason, owner, expiresAfterMillis, ifAvailable, OverrideEtag.ANY);
+    }
+
+    public ShiftTraffic withIfEtag(long etag) {
+        return new ShiftTraffic(scope, weight, share, reason, owner, expiresAfterMillis, ifAvailable, etag);
+    }
+
     /** Returns the override that replaces {@code stored}. */
     public WeightOverride appliedTo(@Nullable WeightOverride stored, long nowMillis) {
         String keptReason = stored == null ? "" : stored.reason();
@@ -44,12 +62,12 @@ public record ShiftTraffic(
     /** Returns a copy with the weight and the share of the given override. */
     public ShiftTraffic withWeightOf(WeightOverride derived) {
         return new ShiftTraffic(
-                scope, derived.weight(), derived.share(), reason, owner, expiresAfterMillis, ifAvailable);
+                scope, derived.weight(), derived.share(), reason, owner, expiresAfterMillis, ifAvailable, ifEtag);
     }
 
     @Override
     public int requiredLevel() {
-        return FeatureLevel.TRAFFIC_CONTROL;
+        return ifEtag == OverrideEtag.ANY ? FeatureLevel.TRAFFIC_CONTROL : FeatureLevel.CONDITIONAL_OVERRIDES;
     }
 
     @Override
@@ -70,5 +88,8 @@ public record ShiftTraffic(
                 .add(owner)
                 .add(expiresAfterMillis == null ? -1 : expiresAfterMillis)
                 .add(ifAvailable);
+        if (ifEtag != OverrideEtag.ANY) {
+            fingerprint.add(-2).add(ifEtag);
+        }
     }
 }

@@ -386,6 +386,9 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
         if (!preservation.preserved(command.service())) {
             return CommandOutcome.rejected(RejectionReason.SERVICE_NOT_HELD);
         }
+        if (command.ifAvailable() && weights.offersOnlyRetained(command.service())) {
+            return new CommandOutcome.Rejected(RejectionReason.LAST_HEALTHY_INSTANCE, 1);
+        }
         release(command.service());
         return CommandOutcome.DONE;
     }

@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.OverrideEtag;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ServiceWeights;
 import io.serviceregistry.node.core.catalog.StatusOverride;
@@ -36,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 record InstanceWeightHandler(
         ApplyContext context, InstanceCatalog catalog, WeightOverrideTable overrides, ChangeCollector changes) {
     CommandOutcome setOverride(SetWeightOverride command) {
+        if (hasChanged(command.scope(), command.ifEtag())) {
+            return CommandOutcome.rejected(RejectionReason.OVERRIDE_CHANGED);
+        }
         WeightScope scope = command.scope();
         if (command.weight() != SetWeightOverride.CLEAR) {
             long expiresAtMillis = StatusOverride.expiryAfter(context.timeMillis(), command.expiresAfterMillis());
@@ -51,6 +55,9 @@ record InstanceWeightHandler(
     }
 
     CommandOutcome shift(ShiftTraffic command) {
+        if (hasChanged(command.scope(), command.ifEtag())) {
+            return CommandOutcome.rejected(RejectionReason.OVERRIDE_CHANGED);
+        }
         WeightOverride override = command.appliedTo(overrides.map().get(command.scope()), context.timeMillis())
                 .withSetBy(context.author());
         if (command.ifAvailable()) {
@@ -122,6 +129,12 @@ record InstanceWeightHandler(
                 .isPresent();
     }
 
+    /** Returns true if instances of the service get calls, but none with a valid lease. */
+    boolean offersOnlyRetained(ServiceKey service) {
+        return !offersLiveInstance(service)
+                && instancesOf(service).map(changes::view).anyMatch(InstanceView::isRetained);
+    }
+
     /** Evaluates every share of all calls again, after a new feature level has changed which instances justify its drain. */
     void updateAllFallbacks() {
         SortedSet<ServiceKey> services = new TreeSet<>();
@@ -170,6 +183,11 @@ record InstanceWeightHandler(
     private Stream<Instance> instancesOf(ServiceKey key) {
         Service service = catalog.find(key);
         return service == null ? Stream.of() : service.instances().values().stream();
+    }
+
+    private boolean hasChanged(WeightScope scope, long ifEtag) {
+        return ifEtag != OverrideEtag.ANY
+                && ifEtag != OverrideEtag.of(overrides.map().get(scope));
     }
 
     private CommandOutcome put(WeightOverride override) {

@@ -5,6 +5,7 @@ import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceGroup;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.OverrideEtag;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
@@ -40,6 +41,9 @@ final class OverrideCommandHandler {
     }
 
     CommandOutcome setOverride(SetOverride command) {
+        if (hasChanged(command.scope(), command.ifEtag())) {
+            return CommandOutcome.rejected(RejectionReason.OVERRIDE_CHANGED);
+        }
         OverrideScope scope = command.scope();
         CommandOutcome rejection = overrides.find(scope) == null ? checkNew(scope) : null;
         if (rejection != null) {
@@ -61,6 +65,10 @@ final class OverrideCommandHandler {
             changeOverrides(List.of(scope), () -> overrides.put(override));
         }
         return CommandOutcome.DONE;
+    }
+
+    private boolean hasChanged(OverrideScope scope, long ifEtag) {
+        return ifEtag != OverrideEtag.ANY && ifEtag != OverrideEtag.of(overrides.find(scope));
     }
 
     private long countEmptiedBy(StatusOverride override) {
@@ -94,6 +102,9 @@ final class OverrideCommandHandler {
     }
 
     CommandOutcome clearOverride(ClearOverride command) {
+        if (hasChanged(command.scope(), command.ifEtag())) {
+            return CommandOutcome.rejected(RejectionReason.OVERRIDE_CHANGED);
+        }
         if (overrides.find(command.scope()) == null) {
             return CommandOutcome.rejected(RejectionReason.OVERRIDE_NOT_FOUND);
         }

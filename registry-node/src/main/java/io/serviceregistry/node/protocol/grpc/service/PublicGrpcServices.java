@@ -120,7 +120,8 @@ public final class PublicGrpcServices {
         return new GrpcServiceBinder(TrafficServiceGrpc.getServiceDescriptor())
                 .write(TrafficServiceGrpc.getDrainMethod(), traffic::drain)
                 .write(TrafficServiceGrpc.getUndrainMethod(), traffic::undrain)
-                .write(TrafficServiceGrpc.getShiftTrafficMethod(), traffic::shiftTraffic);
+                .write(TrafficServiceGrpc.getShiftTrafficMethod(), traffic::shiftTraffic)
+                .read(TrafficServiceGrpc.getPreviewClearMethod(), traffic::previewClear);
     }
 
     private static BindableService incidents(ApiOperations operations) {

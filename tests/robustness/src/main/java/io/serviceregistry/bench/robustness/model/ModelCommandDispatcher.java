@@ -28,6 +28,9 @@ record ModelCommandDispatcher(
         LockModel locks = new LockModel(state, changes);
         RecoveryModel recovery = new RecoveryModel(state, locks);
         String client = command.getRequest().getClientId();
+        if (new EtagModel(state).rejects(command)) {
+            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_OVERRIDE_CHANGED);
+        }
         return switch (command.getCommandCase()) {
             case REGISTER -> registrations.register(command.getRegister());
             case RENEW -> leases.renew(command.getRenew());
@@ -104,10 +107,13 @@ record ModelCommandDispatcher(
                         .delete(command.getDeleteNamespace().getForce(), registrations, locks, grants);
             case SET_DATA_LIMIT -> new QuotaModel(state).set(command.getSetDataLimit());
             case EXTEND_HOLD -> preservation.extend(command.getExtendHold());
-            case RELEASE_HOLD ->
-                leases.release(new ModelServiceKey(
-                        command.getReleaseHold().getNamespace(),
-                        command.getReleaseHold().getService()));
+            case RELEASE_HOLD -> {
+                var release = command.getReleaseHold();
+                var service = new ModelServiceKey(release.getNamespace(), release.getService());
+                yield release.getIfAvailable() && weights.hasOnlyRetained(service)
+                        ? ModelOutcomes.rejected(ErrorReason.ERROR_REASON_LAST_HEALTHY_INSTANCE, 1)
+                        : leases.release(service);
+            }
             case END_DUE -> {
                 if (command.getEndDue().getProposerTerm() == state.term) {
                     overrides.removeExpired();

@@ -135,6 +135,9 @@ public final class RegistryModel {
         if (AccessControlModel.needsRotationLevel(command)) {
             return AccessControlModel.ROTATION_LEVEL;
         }
+        if (EtagModel.conditionOf(command) != 0 || command.getReleaseHold().getIfAvailable()) {
+            return EtagModel.LEVEL;
+        }
         if (command.getSetWideOverride().getVacantMillis() != 0) {
             return OverrideModel.VACANCY_LEVEL;
         }

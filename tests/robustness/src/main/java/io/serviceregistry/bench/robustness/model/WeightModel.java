@@ -112,6 +112,14 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
         return found;
     }
 
+    /** Returns true if a service has healthy instances, but no reliable one. */
+    boolean hasOnlyRetained(ModelServiceKey service) {
+        return !hasReliable(service)
+                && healthy()
+                        .anyMatch(spec ->
+                                ModelInstanceKey.of(spec.getKey()).service().equals(service));
+    }
+
     private static Set<List<String>> servicesOf(Stream<InstanceSpec> instances) {
         return instances
                 .map(InstanceSpec::getKey)
