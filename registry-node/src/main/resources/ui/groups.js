@@ -42,7 +42,14 @@ export function fullNameOf(group) {
 
 /** Returns the one of the overrides that has exactly this group. */
 export function overrideOf(group, overrides) {
-  return overrides.find(each => fullNameOf(groupOf(each)) === fullNameOf(group));
+  const keyOf = each => fullNameOf({...each, host: each.host && canonicalHost(each.host)});
+  return overrides.find(each => keyOf(groupOf(each)) === keyOf(group));
+}
+
+/** Returns a form in which hosts can be compared. An override has an IPv6 address in full, whereas an endpoint has it as it was registered. */
+export function canonicalHost(host) {
+  const plain = host.replace(/^\[|\]$|\.$/g, '').replace(/^::ffff:(?=.*\.)/i, '');
+  return URL.parse(`http://[${plain}]`)?.hostname ?? plain.toLowerCase();
 }
 
 /** Returns the permission that the user lacks to change the overrides of a group, or ''. */

@@ -8,9 +8,9 @@ export function warmupPercent({warmup}) {
 }
 
 /** Returns the shares in percent by instance id. Instances that get no calls are omitted. */
-export function sharesOf(instances) {
+export function sharesOf(instances, {afterWarmup = false} = {}) {
   const weights = instances.filter(each => each.healthy)
-      .map(each => [each.spec.key.instance_id, each.spec.weight * warmupPercent(each)]);
+      .map(each => [each.spec.key.instance_id, each.spec.weight * (afterWarmup ? 100 : warmupPercent(each))]);
   const total = weights.reduce((sum, [, weight]) => sum + weight, 0);
   return new Map(weights.map(([id, weight]) => [id, 100 * weight / total]));
 }

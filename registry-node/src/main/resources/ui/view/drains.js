@@ -5,19 +5,19 @@ import {cannotOperate, fullNameOf, groupOf, kindOf, nameOf, overrideOf} from '..
 import {resource, state} from '../state.js';
 import {actionButton, badge} from './components.js';
 import {openDialog} from './dialog.js';
-import {expiryText, noteValues} from './note-fields.js';
-import {exceptValue, operableNamespaces} from './override-forms.js';
+import {expiryText} from './note-fields.js';
+import {operableNamespaces} from './override-forms.js';
+import {editValues} from './shown-override.js';
 
 /** Returns the button that drains a group, or that edits its `existing` override. */
 export function drainButton(group, existing, text = 'Drain…') {
-  const values = existing ? {...noteValues(existing), status: existing.status, except: exceptValue(existing.except_services ?? [])} : {};
   const denied = cannotOperate(group);
   return actionButton(existing ? 'Edit…' : text, {label: `${existing ? 'Edit the drain of' : 'Drain'} ${nameOf(group)}`, denied},
-      () => openDialog('override', {...group, ...values}));
+      () => openDialog('override', editValues(group, existing)));
 }
 
 export function undrainButton(group) {
-  return actionButton('Undrain…', {label: `Undrain ${nameOf(group)}`, denied: cannotOperate(group)}, () => openDialog('clear', group));
+  return actionButton('Undrain…', {label: `Undrain ${nameOf(group)}`, denied: cannotOperate(group)}, () => openDialog('clear', {...group}));
 }
 
 /** Returns the button that drains a {zone} or a {host}, by default in as many namespaces as the user may. */

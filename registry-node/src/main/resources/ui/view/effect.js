@@ -5,46 +5,63 @@ import {number, plural} from '../format.js';
 import {changed, state} from '../state.js';
 import {serviceName} from './components.js';
 import {consumerNames} from './consumer-summary.js';
-import {exceededGroups, splitsView} from './splits.js';
+import {inWords} from './form-errors.js';
+import {exceededGroups, splitsView, targetsOf} from './splits.js';
 
 const DEBOUNCE_MILLIS = 250;
-/** `services` lose most of their healthy instances, and `emptied` counts those that lose all. `splits` show where the calls go. */
-const NO_EFFECT = {summary: '', services: [], emptied: 0, splits: [], omittedSplits: 0, warnings: []};
+/**
+ * `services` lose most of their healthy instances, and `emptied` counts those that lose all. `stillUnavailable` are those that the edited
+ * drain keeps empty. `splits` show where the calls go. A form receives each new effect in `onEffect(values, effect)`, and can reject the one
+ * just before the write by throwing in `checkEffect(values, effect)`.
+ */
+const NO_EFFECT = {summary: '', services: [], emptied: 0, stillUnavailable: [], splits: [], omittedSplits: 0, warnings: [], notes: []};
 
 /** Schedules a dry run if a value that it depends on has changed. */
 export function updateEffect(dialog) {
   const key = JSON.stringify(dialog.form.dryRun?.request(dialog.values) ?? null);
   if (key !== dialog.preview?.key) {
     clearTimeout(dialog.preview?.timer);
+    const delay = dialog.preview ? DEBOUNCE_MILLIS : 0;
     const preview = {key, request: JSON.parse(key), effect: null, error: null, consumers: null, confirmed: false};
     dialog.preview = preview;
     preview.timer = preview.request && setTimeout(() => state.dialog === dialog && load(dialog).catch(error => {
       preview.error = error;
       changed();
-    }), DEBOUNCE_MILLIS);
+    }), delay);
   }
 }
 
-/** Repeats the dry run. Returns true if the user has seen all its risks, and has confirmed an outage if there is one. */
+/** Repeats the dry run. Returns true if the user has seen its override, its shares and all its risks, and has confirmed an outage if there is one. */
 export async function isEffectAccepted(dialog) {
-  const {preview} = dialog;
+  const {form, values, preview} = dialog;
   if (preview.request === null) {
     return true;
   }
-  const seen = risks(preview.effect);
+  const {effect: seen} = preview;
+  const {shown = ''} = values;
   clearTimeout(preview.timer);
   await load(dialog);
-  return dialog.preview === preview && [seen, risks(null)].includes(risks(preview.effect)) && !needsConfirmation(dialog);
+  if (dialog.preview !== preview || (values.shown ?? '') !== shown) {
+    return false;
+  }
+  const {effect} = preview;
+  form.checkEffect?.(values, effect);
+  return [risks(seen), risks(null)].includes(risks(effect)) && targetsOf((seen ?? effect).splits) === targetsOf(effect.splits) && !needsConfirmation(dialog);
 }
 
-export function needsConfirmation({preview: {effect, confirmed}}) {
-  return effect?.emptied > 0 && !confirmed;
+/** Returns true while the user has not accepted an outage, or cannot yet have seen the effect of a form that requires it. */
+export function needsConfirmation({form, preview: {request, effect, error, confirmed}}) {
+  return effect === null ? Boolean(request && form.dryRun.isRequired && !error) : effect.emptied > 0 && !confirmed;
 }
 
-async function load({form, preview}) {
+async function load(dialog) {
+  const {form, values, preview} = dialog;
   const effect = {...NO_EFFECT, ...await form.dryRun.send(preview.request)};
   const isNew = preview.effect === null || risks(effect) !== risks(preview.effect);
   Object.assign(preview, {effect, error: null});
+  if (dialog.preview === preview) {
+    form.onEffect?.(values, effect);
+  }
   if (isNew) {
     preview.confirmed = false;
     loadConsumerNames(effect.services).then(consumers => {
@@ -62,17 +79,24 @@ function risks(effect) {
   return JSON.stringify([emptied, warnings.length, exceeded, services.map(each => [serviceName(each), each.healthy_after === 0]).sort()]);
 }
 
-export function effectView({form, values, preview, error: writeError}) {
-  const {request, effect, error} = preview;
+export function effectView({form, values, preview, conflict, error: writeError}) {
+  const {request, error} = preview;
+  const effect = conflict ? null : preview.effect; // it may predate the other change
+  const remedy = services => form.remedy?.(values, services);
   return form.dryRun && el.section({class: 'stack effect', 'aria-label': 'Effect', 'aria-live': 'polite'},
-      effect === null ? !writeError && el.p({class: error ? 'bad-text' : 'dim'},
-          error ? error.text ?? String(error) : request ? 'Checking the effect…' : 'Complete the form to see its effect.') : [
+      effect === null ? !writeError && !conflict && el.p({class: error ? 'bad-text' : 'dim'},
+          error ? inWords(error, form) : request ? 'Checking the effect…' : 'Complete the form to see its effect.') : [
         el.p(null, el.b(null, effect.summary)),
         affected(preview, true, `${plural(effect.emptied, 'service')} would have no healthy instance`,
-            form.remedy?.(values, effect.services.filter(each => each.healthy_after === 0)), confirmation(preview)),
+            remedy(effect.services.filter(each => each.healthy_after === 0)), confirmation(preview)),
+        effect.stillUnavailable.length > 0 && el.div({class: 'notice bad'},
+            el.b(null, `This drain keeps ${plural(effect.stillUnavailable.length, 'service')} without a healthy instance`),
+            el.p(null, effect.stillUnavailable.map(serviceName).join(', ')), remedy(effect.stillUnavailable)),
         affected(preview, false, 'Most healthy instances would stop serving'),
-        splitsView(effect),
+        splitsView(effect, remedy),
         effect.warnings.map(text => el.p({class: 'notice warn'}, text)),
+        effect.notes.map(text => el.p({class: 'dim'}, text)),
+        effect.etag === '0' && el.p({class: 'dim'}, 'Until the upgrade of the cluster is complete, a change that someone else saves at the same moment can go unnoticed.'),
       ]);
 }
 

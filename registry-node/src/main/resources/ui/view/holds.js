@@ -5,6 +5,7 @@ import {missingPermission} from '../permissions.js';
 import {registryNow, resource, state} from '../state.js';
 import {collapsible, filterSelect, section, serviceLink, withResource} from './components.js';
 import {openDialog} from './dialog.js';
+import {nameOf} from './hold-forms.js';
 
 const TITLE = 'Services in self-preservation';
 const COLUMNS = [{text: 'Service', class: 'clip'}, 'Ends in', {text: 'Held', class: 'right'}, {text: 'Live', class: 'right'}, 'Ends early', 'Zones of held instances', ''];
@@ -59,10 +60,6 @@ function button(text, form, keys, listed = keys.length) {
     title: names.length > 0 ? '' : missing[0] ?? 'No service holds instances only in this zone',
     onClick: () => openDialog(form, {services: names.join(' '), denied: String(keys.length - names.length), mixed: String(listed - keys.length)}),
   }, text);
-}
-
-function nameOf({namespace, service}) {
-  return `${namespace}/${service}`;
 }
 
 function remaining({endsAt}) {

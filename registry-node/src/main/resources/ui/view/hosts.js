@@ -1,6 +1,7 @@
 // The list of hosts, and the page of one host. A host is the host name or IP address in an endpoint of an instance.
 import {el} from '../dom.js';
 import {plural} from '../format.js';
+import {canonicalHost} from '../groups.js';
 import {to, toWith} from '../route.js';
 import {resource, state} from '../state.js';
 import {acrossNamespaces} from './access.js';
@@ -48,5 +49,5 @@ export function hostPage() {
       el.nav({class: 'crumbs', 'aria-label': 'Breadcrumb'}, el.a({href: to('hosts', namespace)}, 'Hosts')),
       el.header({class: 'page'}, el.h1({tabindex: -1, class: 'mono'}, host), el.span({class: 'end'}, wideDrainButton({host}))),
       acrossNamespaces(() => searchResults(empty('No instance has an endpoint on this host.'))),
-      drainsSection(group => group.host === host));
+      drainsSection(group => group.host && canonicalHost(group.host) === canonicalHost(host)));
 }

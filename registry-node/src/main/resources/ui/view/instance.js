@@ -5,7 +5,7 @@ import {to, toEvents} from '../route.js';
 import {state} from '../state.js';
 import {deniedNotice, readOnlyNote} from './access.js';
 import {historySection, removalSentence} from './change-history.js';
-import {ago, badge, chip, empty, endpointText, holderBadges, lastChange, leaseRemaining, selfPreservationBadge, shownStatus, statusChip,
+import {ago, badge, chip, empty, endpointText, holderBadges, instanceLink, lastChange, leaseRemaining, selfPreservationBadge, shownStatus, statusChip,
   table} from './components.js';
 import {instanceButtons, overrideNotice} from './drains.js';
 import {explanationSection} from './explanation.js';
@@ -53,12 +53,29 @@ function details(instance) {
         ])),
         card('Endpoints', spec.endpoints.length === 0 ? none() : el.ul({class: 'plain'}, spec.endpoints.map(each =>
             el.li(null, each.name ? badge(each.name) : null, endpointText(each.uri))))),
-        card('Tags', spec.tags.length === 0 ? none() : el.p({class: 'tags'}, spec.tags.map(tag => badge(tag))))),
+        card('Tags', tags(spec))),
     el.h2(null, 'Health checks'),
     checks(spec.checks),
     el.h2(null, 'Metadata'),
     metadata(Object.entries(spec.metadata)),
   ];
+}
+
+function tags({key, tags: all, exclusive_tags: claimed, withheld_tags: withheld}) {
+  const ordinary = all.filter(tag => !claimed.includes(tag));
+  const special = [
+    ...claimed.map(tag => (all.includes(tag) ? [badge(tag, 'accent'), ' Holds this exclusive tag.'] : [badge(tag), ' Only claims this exclusive tag. ', holderOf(key, tag)])),
+    ...withheld.map(tag => [badge(tag), ' Withheld, because the service has a claim on it as an exclusive tag.']),
+  ];
+  return ordinary.length + special.length === 0 ? none() : [
+    ordinary.length > 0 && el.p({class: 'tags'}, ordinary.map(tag => badge(tag))),
+    special.length > 0 && el.ul({class: 'plain'}, special.map(each => el.li(null, el.span(null, each)))),
+  ];
+}
+
+function holderOf({service}, tag) {
+  const holder = state.catalog.services.get(service).sorted.find(({spec}) => spec.tags.includes(tag));
+  return holder ? ['Its holder is ', instanceLink(holder.spec.key), '.'] : 'No instance holds it.';
 }
 
 function checks(all) {

@@ -3,29 +3,23 @@ import {ApiError} from '../api.js';
 import {el} from '../dom.js';
 import {duration} from '../format.js';
 import {registryNow, state} from '../state.js';
-import {credentials} from '../token.js';
 import {dash, field, selectField} from './components.js';
 
 const EXPIRIES = [['0', 'Never'], ['900000', 'In 15 minutes'], ['3600000', 'In 1 hour'], ['14400000', 'In 4 hours'], ['28800000', 'In 8 hours'],
   ['86400000', 'In 24 hours']];
 
-/** Returns the form values with which an edit keeps the note of an override, if there is one. */
-export function noteValues(override) {
-  if (!override) {
-    return {};
-  }
-  // A drain that lasts while its host has instances keeps this default only if the request names no lifetime.
-  const expiry = Number(override.vacant_millis) ? {} : {expiresAt: override.expires_at_millis};
-  return {reason: override.reason, oldReason: override.reason, owner: override.owner, ...expiry};
+/** Returns the owner that a form suggests for a new override. */
+export function defaultOwner() {
+  return state.owner || state.caller?.user || '';
 }
 
-/** Returns the fields. `expires` stays empty unless the user selects a time, and `byDefault` describes that case for a new override. */
-export function noteFields({reason = '', owner, expires = '', expiresAt}, byDefault = 'never') {
+/** Returns the fields for the values and the shown override. `expires` stays empty unless the user selects a time, and `byDefault` describes that case for a new override. */
+export function noteFields({reason = '', owner, expires = ''}, {expiresAt, vacantMillis}, byDefault = 'never') {
   return [
     field('Reason', el.input({name: 'reason', maxlength: 255, defaultValue: reason, autocomplete: 'off'})),
     el.div({class: 'field-row'},
-        field('Owner', el.input({name: 'owner', maxlength: 128, defaultValue: owner ?? (state.owner || credentials()?.user || ''), autocomplete: 'off'})),
-        selectField('Expires', 'expires', [['', expiresAt ? `Keep: ${expiryText(expiresAt)}` : `Default: ${byDefault}`], ...EXPIRIES], expires)),
+        field('Owner', el.input({name: 'owner', maxlength: 128, defaultValue: owner ?? defaultOwner(), autocomplete: 'off'})),
+        selectField('Expires', 'expires', [['', expiresAt ? `Keep: ${expiryText(expiresAt, vacantMillis)}` : `Default: ${byDefault}`], ...EXPIRIES], expires)),
   ];
 }
 
@@ -41,22 +35,16 @@ export function expiryText(expiresAt, vacantMillis) {
   return expiresAt === '0' ? 'never' : `in ${duration(Number(expiresAt) - registryNow())}`;
 }
 
-/** Returns the request fields that the user has changed, and remembers the owner for the next form. */
-export function changedNote({reason = '', oldReason = '', owner = '', expires}) {
-  state.owner = owner;
-  return {owner, reason: reason === oldReason ? undefined : reason, expires_after_millis: expires || undefined};
+/** Returns the request fields, without an expiry unless the user has selected one. Remembers an owner that was entered for the next form. */
+export function noteRequest({reason = '', owner = '', expires}, shown) {
+  state.owner = owner === shown.owner ? state.owner : owner;
+  return {owner, reason, expires_after_millis: expires || undefined};
 }
 
-/** Returns the request fields for a write that replaces an override, and so must repeat what has not changed. */
-export function wholeNote(values) {
-  const {oldReason, expiresAt} = values;
-  const {owner, reason = oldReason, expires_after_millis: lifetime = remaining(expiresAt)} = changedNote(values);
-  return {owner, reason, expires_after_millis: lifetime};
-}
-
-function remaining(expiresAt) {
+/** Returns the lifetime with which a write that replaces an override keeps its expiry. A drain of a vacant host must name none. */
+export function keptLifetime({expiresAt, vacantMillis}) {
   if (!Number(expiresAt)) {
-    return expiresAt;
+    return vacantMillis ? undefined : expiresAt;
   }
   const millis = Math.floor(expiresAt - registryNow());
   if (millis <= 0) {

@@ -2,11 +2,12 @@
 import {ApiError, write} from '../api.js';
 import {el} from '../dom.js';
 import {duration, plural} from '../format.js';
-import {cannotOperate, fullNameOf, nameOf, overrideOf, toGroup, toMessage} from '../groups.js';
+import {cannotOperate, fullNameOf, nameOf, toGroup, toMessage} from '../groups.js';
 import {allowedServices, missingPermission} from '../permissions.js';
 import {changed, resource, state} from '../state.js';
-import {actionButton, field, selectField, serviceName} from './components.js';
-import {noteFields, wholeNote} from './note-fields.js';
+import {actionButton, field, selectField} from './components.js';
+import {keptLifetime, noteFields, noteRequest} from './note-fields.js';
+import {clearDryRun, condition, conditionalForm, exceptValue, shownNotice, shownOverride} from './shown-override.js';
 
 const DRAINING = 'EFFECTIVE_STATUS_DRAINING';
 const STATUSES = [
@@ -24,29 +25,35 @@ const SCOPES = new Map(Object.entries({
 }));
 const LABELS = {service: 'Service', instance_id: 'Instance', zone: 'Zone', host: 'Host', selector: 'Selector'};
 const PLACEHOLDERS = {host: 'Host name or IP address', selector: 'version=2'};
+const DRAIN_PATH = '/v1/overrides:drain';
 const MAX_EXCEPTIONS = 100;
 const MAX_SUGGESTIONS = 200;
 
 export const OVERRIDE_FORMS = {
   override: {
+    ...conditionalForm(selectedGroup),
     title: 'Drain',
     text: 'Clients stop sending new calls to these instances, and to matching ones that register later.',
     subject: values => (SCOPES.has(values.on) ? null : fullNameOf(values)),
     fields: drainFields,
     onInput: followScope,
-    dryRun: {request: drainRequest, send: async request => toEffect(request, await drain({...request, dry_run: true}))},
+    dryRun: {request: drainRequest, send: async request => toEffect(request, await write('POST', DRAIN_PATH, {...request, dry_run: true}))},
     remedy: leaveOutButton,
     action: 'Drain',
-    submit: submitDrain,
+    inputOf: path => (path.startsWith('except_services') ? 'except' : undefined),
+    save: saveDrain,
     success: (values, {registered, expires_after_millis: lifetime}) => `Drained ${nameOf(selectedGroup(values))}`
         + `${lifetime > 0 ? ` for ${duration(Number(lifetime))}` : ''}${registered === 0 ? ', which has no registered instances' : ''}`,
   },
   clear: {
+    ...conditionalForm(toGroup, {clears: true}),
     title: 'Undrain',
     text: 'Clears the status override. Healthy instances get calls again, unless another override applies.',
     subject: fullNameOf,
+    fields: values => shownNotice(values, 'This clears the following drain.'),
+    dryRun: clearDryRun(toGroup, false),
     action: 'Undrain',
-    submit: values => write('POST', '/v1/overrides:undrain', {group: toMessage(toGroup(values))}),
+    save: (send, values, {effect}) => send('POST', '/v1/overrides:undrain', {group: toMessage(toGroup(values)), ...condition(effect)}),
     success: values => `Undrained ${nameOf(values)}`,
   },
 };
@@ -57,30 +64,28 @@ export function operableNamespaces() {
   return [...(cannotOperate({namespace: '*'}) ? [] : ['*']), ...[...known].filter(each => !missingPermission('OPERATE', undefined, each))];
 }
 
-/** Formats services as the form value `except`. */
-export function exceptValue(keys) {
-  return keys.map(({namespace, service}) => `${namespace}/${service}`).join(' ');
-}
-
 /** Widens a drain to all namespaces when the user selects a host, and narrows it again for a scope that needs one namespace. */
 function followScope(values, changedField) {
   if (changedField === 'on' && values.on === 'host' && operableNamespaces().includes('*')) {
     values.namespace = '*';
-  } else if (changedField === 'on' && values.namespace === '*' && SCOPES.get(values.on).required.includes('service')) {
+  } else if (values.on && values.namespace === '*' && isOneService(values)) {
     values.namespace = state.route.namespace;
   }
 }
 
-function drain(request) {
-  return write('POST', '/v1/overrides:drain', request);
+/** Returns true if the group is within one service, or will be once the form is complete. */
+function isOneService(values) {
+  return Boolean(selectedGroup(values).service || SCOPES.get(values.on)?.required.includes('service'));
 }
 
-function submitDrain(values, confirmed) {
+function saveDrain(send, values, {effect, confirmed}) {
   const request = drainRequest(values);
   if (request === null) {
     throw new ApiError('Enter what to drain.');
   }
-  return drain({...request, ...wholeNote(values), status: values.status ?? DRAINING, if_available: !confirmed});
+  const shown = shownOverride(values);
+  const note = {...noteRequest(values, shown), expires_after_millis: values.expires || keptLifetime(shown)};
+  return send('POST', DRAIN_PATH, {...request, ...note, ...condition(effect), status: values.status ?? DRAINING, if_available: !confirmed});
 }
 
 /** The value `on` names one of the SCOPES if the user selects the group. The values of the other scopes are then ignored. */
@@ -98,26 +103,25 @@ function drainRequest(values) {
   return SCOPES.get(values.on)?.required.some(name => !group[name]) ? null : {group: toMessage(group), except_services: exceptions(values)};
 }
 
+/** A name without a namespace has that of the group. */
 function exceptions(values) {
-  const group = selectedGroup(values);
-  return (values.except ?? '').split(' ').map(each => each.split('/')).map(([namespace, service]) => ({namespace, service}))
-      .filter(key => key.service && !group.service && ['*', key.namespace].includes(group.namespace));
+  const names = isOneService(values) ? [] : values.except?.match(/[^\s,]+/g) ?? [];
+  return names.map(name => ({namespace: name.slice(0, Math.max(0, name.indexOf('/'))), service: name.slice(name.indexOf('/') + 1)}));
 }
 
-function setExceptions(values, keys) {
-  values.except = exceptValue(keys);
-  changed();
-}
-
-function toEffect({group}, {registered, services, emptied_services: emptied, uncovered_namespaces: uncovered, traffic_splits: splits = [], omitted_traffic_splits: omittedSplits}) {
+function toEffect({group}, response) {
+  const {registered, emptied_services: emptied, still_unavailable_services: stillUnavailable, uncovered_namespaces: uncovered} = response;
   const mayHideNamespaces = !group.service && !group.all_namespaces && allowedServices('DISCOVER', '*') && allowedServices('OPERATE', '*');
   return {
     summary: registered === 0 ? 'No instances are currently registered in this scope.'
-        : `Applies to ${plural(registered, 'registered instance')}.${emptied === 0 ? ' No service loses its last healthy instance.' : ''}`,
-    services,
+        : `Applies to ${plural(registered, 'registered instance')}.${emptied === 0 && stillUnavailable.length === 0 ? ' No service loses its last healthy instance.' : ''}`,
+    stored: response.previous,
+    etag: response.etag,
+    services: response.services,
     emptied,
-    splits,
-    omittedSplits,
+    stillUnavailable,
+    splits: response.traffic_splits,
+    omittedSplits: response.omitted_traffic_splits,
     warnings: [
       uncovered.length > 0 && `Not covered, and still serving: ${uncovered.map(each => `${plural(each.instances, 'instance')} in namespace ${each.namespace}`).join(', ')}.`,
       mayHideNamespaces && `This covers only namespace ${group.namespace}. Namespaces that you may not see can have matching instances too.`,
@@ -125,24 +129,23 @@ function toEffect({group}, {registered, services, emptied_services: emptied, unc
   };
 }
 
-function leaveOutButton(values, emptied) {
-  const all = [...exceptions(values), ...emptied];
-  const denied = all.length > MAX_EXCEPTIONS ? `A drain can leave out at most ${MAX_EXCEPTIONS} services` : '';
-  return !selectedGroup(values).service && actionButton(`Leave ${emptied.length === 1 ? 'it' : 'them'} out of the drain`, {denied}, () => setExceptions(values, all));
+function leaveOutButton(values, services) {
+  const denied = exceptions(values).length + services.length > MAX_EXCEPTIONS ? `A drain can leave out at most ${MAX_EXCEPTIONS} services` : '';
+  return !isOneService(values) && actionButton(`Leave ${services.length === 1 ? 'it' : 'them'} out of the drain`, {denied}, () => {
+    values.except = `${values.except ?? ''} ${exceptValue(services)}`.trim();
+    changed();
+  });
 }
 
 function drainFields(values) {
   const {host} = selectedGroup(values);
-  const excepted = exceptions(values);
   return [
     SCOPES.has(values.on) && scopeFields(values),
+    shownNotice(values, 'This replaces an existing drain.'),
     selectField('Status', 'status', STATUSES, values.status),
-    noteFields(values, host ? '4 hours after its last instance' : 'never'),
-    values.on && overrideOf(selectedGroup(values), resource('overrides').value ?? [])
-        && el.p({class: 'notice warn'}, 'This replaces an existing drain. To keep its reason, exceptions and expiry, edit that one instead.'),
+    !isOneService(values) && field('Leave out', el.input({name: 'except', value: values.except ?? '', placeholder: 'namespace/service, separated by spaces', spellcheck: false, autocomplete: 'off'})),
+    noteFields(values, shownOverride(values), host ? '4 hours after its last instance' : 'never'),
     host && el.p({class: 'dim'}, 'A host is found by its address. Let the drain expire, or it also applies to a later machine with this address.'),
-    excepted.length > 0 && el.div({class: 'notice info'}, 'Left out, and still serving:', el.span({class: 'chips'}, excepted.map(key =>
-      actionButton(`${serviceName(key)} ✕`, {label: `Include ${serviceName(key)}`}, () => setExceptions(values, excepted.filter(each => each !== key)))))),
   ];
 }
 
@@ -152,7 +155,8 @@ function scopeFields(values) {
   const services = resource('serviceNames').value?.services.map(each => each.service) ?? [];
   const zones = resource('overview').value?.zones.zones.map(each => each.zone) ?? [];
   const scopes = [...SCOPES].map(([name, {title}]) => [name, title]);
-  const namespaces = [...new Set([...operableNamespaces(), values.namespace])].map(each => [each, each === '*' ? 'All namespaces' : each]);
+  const namespaces = [...new Set([...operableNamespaces(), values.namespace])].filter(each => each !== '*' || !isOneService(values))
+      .map(each => [each, each === '*' ? 'All namespaces' : each]);
   return el.div({class: 'field-row'},
       selectField('Scope', 'on', scopes, values.on),
       fieldsOf(scope).map(name => field(LABELS[name], el.input({key: name, name, required: scope.required.includes(name), defaultValue: values[name] ?? '',

@@ -3,6 +3,7 @@ import {count} from '../catalog.js';
 import {el} from '../dom.js';
 import {percent} from '../format.js';
 import {cannotOperate, overrideOf, selectorFor, selectorName} from '../groups.js';
+import {sharesOf} from '../shares.js';
 import {state} from '../state.js';
 import {actionButton, badge, collapsible, healthCells, meter, moreButton, setFilter} from './components.js';
 import {openDialog} from './dialog.js';
@@ -34,18 +35,20 @@ export function rolloutSection(instances, shares, {keys, key}) {
 
 function groupTable(instances, shares, key) {
   const groups = [...Map.groupBy(instances, each => metadataValue(each, key))].sort(([a = ''], [b = '']) => a.localeCompare(b, 'en', {numeric: true}));
+  const laterShares = sharesOf(instances, {afterWarmup: true});
   return collapsible('Rollout', ['Group', 'Share of the calls', {text: 'Healthy', class: 'right'}, 'Status', ''], groups.slice(0, state.rows),
-      ([value, members]) => row(key, value, members, shares), moreButton(groups.length, 'groups'));
+      ([value, members]) => row(key, value, members, [shares, laterShares]), moreButton(groups.length, 'groups'));
 }
 
 function row(key, value, instances, shares) {
   const {namespace, service} = state.route;
   const group = value === undefined ? null : {namespace, service, selector: selectorFor(selectorName(key), value)};
-  const share = instances.reduce((sum, {spec}) => sum + (shares.get(spec.key.instance_id) ?? 0), 0);
+  const [share, later] = shares.map(byId => instances.reduce((sum, {spec}) => sum + (byId.get(spec.key.instance_id) ?? 0), 0));
   const [healthy, , statuses] = healthCells(count(instances));
   return el.tr({key: group?.selector ?? ''},
       el.th({scope: 'row', class: 'name mono'}, group?.selector ?? `no ${key}`),
-      el.td(null, el.span({class: 'lease'}, meter('share', share, 100, 'accent'), el.b({class: 'number'}, percent(share))), group && target(group, share)),
+      el.td(null, el.span({class: 'lease'}, meter('share', share, 100, 'accent'), el.b({class: 'number'}, percent(share))), group && target(group, later),
+          percent(share) !== percent(later) && el.div({class: 'dim'}, `${percent(later)} after the warm-up`)),
       healthy,
       statuses,
       el.td({class: 'right actions'}, group && buttons(group, instances)));

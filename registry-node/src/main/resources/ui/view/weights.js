@@ -8,7 +8,8 @@ import {warmupPercent} from '../shares.js';
 import {resource, state} from '../state.js';
 import {actionButton, badge, dash, moreButton, table, visibleRows} from './components.js';
 import {openDialog} from './dialog.js';
-import {authorCells, expiryText, noteValues} from './note-fields.js';
+import {authorCells, expiryText} from './note-fields.js';
+import {editValues} from './shown-override.js';
 import {weightOverrideOf, weightScopeName} from './weight-forms.js';
 
 const COLUMNS = ['Applies to', {text: 'Share or weight', class: 'right'}, {text: 'Reason', class: 'clip'}, 'Set by', 'Owner', 'Expires', ''];
@@ -16,8 +17,13 @@ const COLUMNS = ['Applies to', {text: 'Share or weight', class: 'right'}, {text:
 /** Returns the effective weight of an instance, as a button that overrides it. */
 export function weightButton(instance) {
   const {key, weight} = instance.spec;
+  // The effective weight may include the factor of a share, which the node would apply again.
+  const declaredWeight = String(instance.declared_weight || weight);
   return weightText(instance, actionButton(number(weight), {label: `Weight of ${key.instance_id}: ${weight}`, denied: cannotOperate(key)},
-      () => openDialog('weight', {...weightValues(key), weight: String(weight)})));
+      () => {
+        const values = weightValues(key);
+        openDialog('weight', values.weight ? values : {...values, weight: declaredWeight, declaredWeight});
+      }));
 }
 
 /** Returns the effective weight of an instance, after its warm-up and its declared weight if these differ from it. */
@@ -34,8 +40,7 @@ export function weightText(instance, effective = number(instance.spec.weight)) {
 
 /** Returns the form values for a group, with those of its weight override if it has one. */
 export function weightValues(group) {
-  const override = weightOverrideOf(group);
-  return {...toGroup(group), ...noteValues(override), weight: String(override?.weight ?? ''), share: String(override?.share_percent ?? '')};
+  return editValues(toGroup(group), weightOverrideOf(group));
 }
 
 /** Returns the weight overrides of the current page, or null if there are none. */

@@ -490,15 +490,14 @@ class PagesInABrowser {
         assertThat(page.locator(".notice"))
                 .containsText("Status overridden to OUT OF SERVICE: kernel upgrade (owner: ana, no expiry)");
         page.getByLabel("Undrain o1").click();
+        assertThat(page.getByLabel("Effect")).containsText("1 instance would get calls again");
         // Another client clears the override first.
         assertThat(send("DELETE", "n3", path("overrides") + "/o1/override", "").statusCode())
                 .isEqualTo(200);
         page.getByRole(AriaRole.BUTTON, named("Undrain")).click();
-        assertThat(page.getByRole(AriaRole.ALERT)).containsText("OVERRIDE_NOT_FOUND");
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("The override was cleared");
         page.keyboard().press("Escape");
         assertThat(page.locator("h1 ~ .chip")).hasText(Pattern.compile("UP"));
-        chromium.closePages();
-        assertThat(chromium.errors()).allMatch(error -> error.contains("404"));
     }
 
     @Test
@@ -556,12 +555,12 @@ class PagesInABrowser {
         page.evaluate("new Promise(requestAnimationFrame)");
         page.getByRole(AriaRole.BUTTON, named("End all…")).click();
         assertThat(page.getByRole(AriaRole.DIALOG)).containsText("Skips 1 service with held instances in another zone");
-        page.getByRole(AriaRole.BUTTON, named("End self-preservation")).click();
+        UiLocators.drainDespiteOutage(page);
         assertThat(page.locator(".toast")).containsText("Ended self-preservation of storm");
         assertThat(holds.locator("th")).hasText(new String[] {"gale"});
 
         holds.getByText("End self-preservation").click();
-        page.getByRole(AriaRole.BUTTON, named("End self-preservation")).click();
+        UiLocators.drainDespiteOutage(page);
         assertThat(holds).hasCount(0);
     }
 

@@ -17,6 +17,8 @@ import io.serviceregistry.node.core.common.FeatureLevel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -105,6 +107,10 @@ class TrafficInABrowser {
         assertThat(effect(page)).containsText("promoted/pay: version=2 would get 100.0% instead of 5%");
         assertThat(page.getByLabel("Calls to promoted/pay")).containsText("version=195.0%0.0%");
         Chromium.saveScreenshots(page, "drain-canary");
+        page.getByText("Leave it out").click();
+        assertThat(effect(page)).containsText("No instances");
+        page.getByLabel("Leave out").clear();
+        assertThat(effect(page)).containsText("instead of 5%");
         submit(page);
 
         assertThat(page.getByLabel("Summary")).containsText("far above its share: promoted/pay");
@@ -178,12 +184,173 @@ class TrafficInABrowser {
                 .hasSize(1);
 
         page.getByLabel("Edit the drain of zone west").click();
-        page.getByLabel("Include shop/ledger").click();
+        assertThat(page.getByLabel("Leave out")).hasValue("shop/ledger");
+        page.getByLabel("Leave out").clear();
         UiLocators.drainDespiteOutage(page);
         assertThat(page.getByLabel("Summary")).containsText("by a drain: shop/ledger");
+
+        page.getByLabel("Edit the drain of zone west").click();
+        assertThat(effect(page)).containsText("This drain keeps 1 service without a healthy instanceshop/ledger");
+        Chromium.saveScreenshots(page, "edit-drain");
+        page.getByText("Leave it out").click();
+        assertThat(effect(page)).containsText("No service loses");
+        submit(page);
+        assertThat(send("GET", instances("shop", "ledger"), "").get("instances"))
+                .hasSize(1);
         page.getByLabel("Undrain zone west").click();
         submit(page);
         assertThat(page.getByLabel("Summary")).not().containsText("ledger");
+    }
+
+    @Test
+    void anOpenEditDoesNotUndoARollback() throws Exception {
+        register("undo", "pay", "old", "a", "1");
+        register("undo", "pay", "new", "a", "2");
+        share("undo", "\"share_percent\": 50, \"reason\": \"canary\"");
+        Page page = open("services/undo/pay?tab=traffic");
+        page.getByLabel("Edit the weight of pay where version=2").click();
+        page.getByLabel("Reason").fill("second step");
+        assertThat(effect(page)).containsText("would get 50.0%");
+        // The rollback follows the last dry run, so that only the node can detect it.
+        page.route("**/traffic", route -> {
+            if (!route.request().postData().contains("dry_run")) {
+                page.request()
+                        .post(
+                                route.request().url(),
+                                RequestOptions.create()
+                                        .setData(Map.of(
+                                                "selector", "version=2", "share_percent", 0, "reason", "ROLLBACK")));
+                page.unroute("**/traffic");
+            }
+            route.resume();
+        });
+        UiLocators.submit(page);
+
+        assertThat(page.getByLabel("Conflict")).containsText("Share50%0%ReasoncanaryROLLBACK");
+        assertThat(override("weight-overrides", "undo").get("reason").asText()).isEqualTo("ROLLBACK");
+        assertThat(chromium.errors()).hasSize(1);
+        Chromium.saveScreenshots(page, "conflict-share");
+        page.getByText("Continue from the current state").click();
+        assertThat(page.getByLabel("Share of the calls")).hasValue("0");
+        assertThat(page.getByLabel("Reason")).hasValue("second step");
+        submit(page);
+        assertThat(send("GET", instances("undo", "pay"), "").get("instances")).hasSize(1);
+    }
+
+    @Test
+    void aClusterThatIsBeingUpgradedStillDrainsAndDetectsAChange(@TempDir Path directory) throws Exception {
+        NodeTestHooks earlier = new NodeTestHooks() {
+            @Override
+            public int supportedLevel() {
+                return FeatureLevel.CONDITIONAL_OVERRIDES - 1;
+            }
+        };
+        try (InProcessCluster old = new InProcessCluster(
+                1, directory, id -> InProcessCluster.QUICK_STOP, id -> earlier, "upgrading", Optional.empty())) {
+            awaitLevel(old, FeatureLevel.CONDITIONAL_OVERRIDES - 1);
+            ClusterHttpClient http = new ClusterHttpClient(old);
+            Page page = chromium.open(old.http("n1") + "/ui/#/overview?dialog=override&namespace=default&service=pay");
+            assertThat(effect(page)).containsText("Until the upgrade of the cluster is complete");
+            http.ok(
+                    "POST",
+                    "n1",
+                    "/v1/overrides:drain",
+                    "{\"group\": {\"service\": \"pay\"}, \"reason\": \"bad disk\"}");
+            UiLocators.submit(page);
+            assertThat(page.getByLabel("Conflict")).containsText("bad disk");
+
+            page.getByText("Continue from the current state").click();
+            page.getByLabel("Owner").fill("ana");
+            submit(page);
+            assertThat(http.ok("GET", "n1", "/v1/overrides", "")
+                            .at("/overrides/0")
+                            .toString())
+                    .contains("bad disk", "ana");
+            chromium.closePages();
+        }
+    }
+
+    @Test
+    void aNewDrainShowsAndKeepsTheOneThatAnotherHides() throws Exception {
+        register("hidden", "web", "w1", "shed", "1");
+        register("hidden", "web", "w2", "a", "1");
+        send(
+                "PUT",
+                instances("hidden", "web") + "/w1/override",
+                "{\"status\": \"draining\", \"reason\": \"bad disk\", \"owner\": \"carl\"}");
+        send(
+                "POST",
+                "/v1/overrides:drain",
+                "{\"group\": {\"namespace\": \"hidden\", \"host\": \"shed.example.com\"}, \"status\": \"out_of_service\"}");
+        Page page = open("services/hidden/web/w1");
+        page.getByLabel("Drain w1", exactly()).click();
+
+        assertThat(page.locator("dialog"))
+                .containsText(Pattern.compile("This replaces an existing drain.*bad disk.*carl.*never"));
+        submit(page);
+        assertThat(override("overrides", "hidden").toString()).contains("w1", "bad disk", "carl");
+    }
+
+    @Test
+    void aTypedSelectorKeepsTheOwnerOfItsShare() throws Exception {
+        register("typed", "pay", "old", "a", "1");
+        register("typed", "pay", "new", "a", "2");
+        share("typed", "\"share_percent\": 50, \"owner\": \"carl\"");
+        Page page = open("services/typed/pay?tab=traffic");
+        page.getByText("Set share…").first().click();
+        page.getByLabel("Selector").fill("version = 2");
+        page.locator("dialog [name=share]").fill("20");
+        assertThat(effect(page)).containsText("would get 20.0%");
+        submit(page);
+        assertThat(override("weight-overrides", "typed").get("owner").asText()).isEqualTo("carl");
+
+        page.getByText("Set weights…").click();
+        page.locator("dialog [name=weight]").fill("0");
+        assertThat(page.locator("dialog [name=weight]:invalid")).isVisible();
+    }
+
+    @Test
+    void theWarmUpIsNamedWhereverItLowersAShare() throws Exception {
+        register("warm", "pay", "old", "a", "1");
+        send("POST", instances("warm", "pay"), """
+                {"instance": {"key": {"instance_id": "new"}, "metadata": {"version": "2", "registry-warmup-millis": "3600000"}, "lease": {"no_ttl": true}}}""");
+        Page page = open("services/warm/pay?tab=traffic");
+        page.getByLabel("Set share of version=2").click();
+        page.locator("dialog [name=share]").fill("50");
+        assertThat(effect(page)).containsText("These are the shares after the warm-up");
+        submit(page);
+
+        assertThat(page.locator(".toast")).containsText("will get 50.0% of the calls when the warm-up ends");
+        assertThat(page.getByLabel("Rollout", exactly())).containsText("target 50%50.0% after the warm-up");
+        Chromium.saveScreenshots(page, "warm-up");
+    }
+
+    @Test
+    void aDrainedIpv6HostCanBeUndrainedOnItsPage() throws Exception {
+        send("POST", instances("six", "web"), """
+                {"instance": {"key": {"instance_id": "w1"}, "endpoints": [{"uri": "http://[2001:db8::1]:8815"}], "lease": {"no_ttl": true}}}""");
+        send("POST", "/v1/overrides:drain", "{\"group\": {\"host\": \"2001:db8::1\"}}");
+        Page page = open("hosts");
+        assertThat(row(page, "2001:db8::1")).containsText("Edit…");
+        UiLocators.follow(page, "2001:db8::1");
+        page.getByText("Undrain…").click();
+        assertThat(effect(page)).containsText("1 instance would get calls again");
+        submit(page);
+        assertThat(send("GET", instances("six", "web"), "").get("instances")).hasSize(1);
+    }
+
+    @Test
+    void anInstanceHoldsOrOnlyClaimsAnExclusiveTag() throws Exception {
+        for (String id : List.of("db1", "db2")) {
+            send("POST", instances("tags", "db"), """
+                    {"instance": {"key": {"instance_id": "%s"}, "exclusive_tags": ["primary"], "lease": {"no_ttl": true}}}""".formatted(id));
+        }
+        Page page = open("services/tags/db/db2");
+        Locator tags = page.locator(".card:has(h2:text-is('Tags'))");
+        assertThat(tags).containsText("Only claims this exclusive tag. Its holder is db1.");
+        Chromium.saveScreenshots(page, "exclusive-tag");
+        send("DELETE", instances("tags", "db") + "/db1", "");
+        assertThat(tags).containsText("Holds this exclusive tag");
     }
 
     @Test
@@ -200,6 +367,7 @@ class TrafficInABrowser {
         assertThat(page.locator("dialog select[name=namespace]")).hasValue("*");
         page.locator("select[name=on]").selectOption("service");
         assertThat(page.locator("dialog select[name=namespace]")).hasValue("default");
+        assertThat(page.locator("dialog select[name=namespace]")).not().containsText("All namespaces");
     }
 
     @Test
@@ -240,7 +408,8 @@ class TrafficInABrowser {
         });
         page.getByLabel("Drain w1").click();
         UiLocators.submit(page);
-        assertThat(page.locator("dialog")).containsText(Pattern.compile("I accept.*LAST_HEALTHY_INSTANCE"));
+        assertThat(page.locator("dialog"))
+                .containsText(Pattern.compile("I accept.*would leave a service without a healthy instance"));
         assertThat(chromium.errors()).hasSize(1);
     }
 
@@ -249,6 +418,12 @@ class TrafficInABrowser {
         register("widths", "pay", "payments-7f9c4d5b68-x2lk1", "eu-central-1a", "2.14.0");
         register("widths", "pay", "p2", "eu-central-1a", "2.13.1");
         send("PUT", instances("widths", "pay") + "/p2/override", "{\"status\": \"out_of_service\"}");
+        for (String status : List.of("up", "starting", "draining", "down")) {
+            send("POST", instances("widths", "pay"), """
+                    {"instance": {"key": {"instance_id": "%s"}, "status": "%s", "metadata": {"version": "2.13.1"}, "lease": {"no_ttl": true},
+                     "checks": [{"name": "disk", "status": "%s"}]}}""".formatted(
+                            status, status, status.equals("down") ? "critical" : "passing"));
+        }
         Page page = open("services/widths/pay");
         assertThat(page.getByLabel("Undrain p2")).isVisible();
         assertFitsEveryWidth(page, "Instances");
@@ -311,6 +486,13 @@ class TrafficInABrowser {
         send("POST", instances(namespace, service), """
                 {"instance": {"key": {"instance_id": "%s"}, "zone": "%s", "endpoints": [{"uri": "http://%s.example.com:8080"}],
                  "metadata": {"version": "%s"}, "lease": {"ttl_millis": 900000}}}""".formatted(id, zone, zone, version));
+    }
+
+    private void share(String namespace, String fields) throws Exception {
+        send(
+                "POST",
+                "/v1/namespaces/" + namespace + "/services/pay/traffic",
+                "{\"selector\": \"version=2\", " + fields + '}');
     }
 
     private static String instances(String namespace, String service) {

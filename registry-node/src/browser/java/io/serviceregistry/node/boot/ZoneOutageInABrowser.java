@@ -153,8 +153,8 @@ class ZoneOutageInABrowser {
         assertThat(holds).containsText(new String[] {"29m", "29m"});
         page.getByRole(AriaRole.BUTTON, named("End all…")).click();
         assertThat(page.locator(".subject")).containsText("2 services: default/");
-        assertThat(page.getByRole(AriaRole.DIALOG)).containsText("1 service will have no instance left: ledger");
-        page.getByRole(AriaRole.BUTTON, named("End self-preservation")).click();
+        assertThat(page.getByRole(AriaRole.DIALOG)).containsText("1 service would have no healthy instanceledger");
+        UiLocators.drainDespiteOutage(page);
         assertThat(page.locator(".toast")).containsText("Ended self-preservation of 2 services");
         await().atMost(TIMEOUT)
                 .untilAsserted(

@@ -87,6 +87,7 @@ public final class UiRoutes implements HttpRoutes {
             "view/service.js",
             "view/services.js",
             "view/shell.js",
+            "view/shown-override.js",
             "view/splits.js",
             "view/token-forms.js",
             "view/tokens.js",
