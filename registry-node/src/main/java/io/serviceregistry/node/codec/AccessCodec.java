@@ -34,9 +34,13 @@ final class AccessCodec {
         formats.decoder(CommandCase.SET_GRANT, LoggedCommand::getSetGrant, AccessCodec::setGrant);
         formats.encoder(
                 RevokeGrant.class,
-                (command, out) -> out.getRevokeGrantBuilder().setWho(text(command.principal(), "who")));
+                (command, out) -> out.getRevokeGrantBuilder()
+                        .setWho(text(command.principal(), "who"))
+                        .setIfEtag(command.ifEtag()));
         formats.decoder(
-                CommandCase.REVOKE_GRANT, LoggedCommand::getRevokeGrant, proto -> new RevokeGrant(proto.getWho()));
+                CommandCase.REVOKE_GRANT,
+                LoggedCommand::getRevokeGrant,
+                proto -> new RevokeGrant(proto.getWho(), proto.getIfEtag()));
         formats.encoder(RotateToken.class, AccessCodec::encodeRotateToken);
         formats.decoder(
                 CommandCase.ROTATE_TOKEN,

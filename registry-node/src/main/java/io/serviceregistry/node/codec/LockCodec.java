@@ -14,6 +14,7 @@ import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.lock.OpenSession;
 import io.serviceregistry.node.core.lock.ReleaseLock;
 import io.serviceregistry.node.core.lock.ResumeLocks;
+import io.serviceregistry.node.core.lock.SessionOrigin;
 import io.serviceregistry.node.core.lock.SessionSpec;
 import io.serviceregistry.proto.log.v1.LockClaimRecord;
 import io.serviceregistry.proto.log.v1.LockFenceRecord;
@@ -44,11 +45,12 @@ final class LockCodec {
                 CloseSession.class,
                 (command, out) -> out.getCloseSessionBuilder()
                         .setNamespace(text(command.namespace(), "namespace"))
-                        .setSessionId(command.sessionId()));
+                        .setSessionId(command.sessionId())
+                        .setIfEtag(command.ifEtag()));
         formats.decoder(
                 CommandCase.CLOSE_SESSION,
                 LoggedCommand::getCloseSession,
-                proto -> new CloseSession(proto.getNamespace(), proto.getSessionId()));
+                proto -> new CloseSession(proto.getNamespace(), proto.getSessionId(), proto.getIfEtag()));
         formats.encoder(
                 AcquireLock.class,
                 (command, out) -> out.getAcquireLockBuilder()
@@ -96,6 +98,9 @@ final class LockCodec {
                 .setCreatedRevision(session.createdRevision())
                 .setOpener(text(session.opener(), "opener"))
                 .setRevoked(session.revoked())
+                .setOpenedBy(text(session.origin().caller(), "openedBy"))
+                .setAddress(text(session.origin().address(), "address"))
+                .setOpenedAtUnixMillis(session.origin().openedAtUnixMillis())
                 .build();
     }
 
@@ -106,7 +111,8 @@ final class LockCodec {
                 spec(proto.getSpec()),
                 proto.getCreatedRevision(),
                 proto.getOpener(),
-                proto.getRevoked());
+                proto.getRevoked(),
+                new SessionOrigin(proto.getOpenedBy(), proto.getAddress(), proto.getOpenedAtUnixMillis()));
     }
 
     static LockClaimRecord toProto(LockClaim claim) {
@@ -117,6 +123,7 @@ final class LockCodec {
                 .setValue(text(claim.value(), "value"))
                 .setToken(claim.token())
                 .setModifiedRevision(claim.modifiedRevision())
+                .setGrantedAtUnixMillis(claim.grantedAtUnixMillis())
                 .build();
     }
 
@@ -128,7 +135,8 @@ final class LockCodec {
                 proto.getSessionId(),
                 proto.getValue(),
                 proto.getToken(),
-                proto.getModifiedRevision());
+                proto.getModifiedRevision(),
+                proto.getGrantedAtUnixMillis());
     }
 
     private static io.serviceregistry.proto.log.v1.OpenSession toProto(SessionSpec spec) {

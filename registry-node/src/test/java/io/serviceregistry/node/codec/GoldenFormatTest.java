@@ -49,6 +49,7 @@ import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lease.RenewLeases;
+import io.serviceregistry.node.core.lock.CloseSession;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.state.DeleteNamespace;
@@ -117,6 +118,8 @@ class GoldenFormatTest {
                                     TrafficSamples.HOST_DRAIN,
                                     TokenSamples.ROTATION,
                                     TokenSamples.USES,
+                                    new RevokeGrant("token:shop.cart", 7_001),
+                                    new CloseSession("default", 37, 7_002),
                                     new DeleteNamespace("shop", true),
                                     new RegisterInstance(SampleStateImages.confined(), Condition.KEEP_LEASE, 0)),
                             TrafficSamples.CONDITIONAL.stream())

@@ -90,6 +90,7 @@ import io.serviceregistry.node.core.lock.OpenSession;
 import io.serviceregistry.node.core.lock.ReleaseLock;
 import io.serviceregistry.node.core.lock.ResumeLocks;
 import io.serviceregistry.node.core.lock.SessionName;
+import io.serviceregistry.node.core.lock.SessionOrigin;
 import io.serviceregistry.node.core.lock.SessionSpec;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -163,14 +164,14 @@ final class RandomValues {
                         orNull(this::text),
                         orNull(this::number),
                         text());
-            case 15 -> new RevokeGrant(text());
+            case 15 -> new RevokeGrant(text(), number());
             case 16 -> new SetClosed(random.nextBoolean());
             case 17 ->
                 new ReportCheck(key(), number(), text(), pick(CheckStatus.values()), text(), orNull(this::probe));
             case 18 -> new RemoveCritical(number(), list(9, this::number));
             case 19 -> new FoundCluster(number());
             case 20 -> new OpenSession(sessionSpec());
-            case 21 -> new CloseSession(text(), number());
+            case 21 -> new CloseSession(text(), number(), number());
             case 22 -> new AcquireLock(name(), number(), text(), random.nextBoolean());
             case 23 -> new ReleaseLock(name(), number());
             case 24 ->
@@ -355,11 +356,22 @@ final class RandomValues {
         return new LockImage(
                 number() | 1, // the revision is 0 only if there never was a session
                 table(
-                        () -> new LockSession(number(), sessionSpec(), number(), text(), random.nextBoolean()),
+                        () -> new LockSession(
+                                number(),
+                                sessionSpec(),
+                                number(),
+                                text(),
+                                random.nextBoolean(),
+                                new SessionOrigin(text(), text(), number())),
                         LockSession::id),
                 table(
                         () -> new LockClaim(
-                                new LockClaim.Position(name(), number()), number(), text(), number(), number()),
+                                new LockClaim.Position(name(), number()),
+                                number(),
+                                text(),
+                                number(),
+                                number(),
+                                number()),
                         LockClaim::position),
                 LockFence.NONE);
     }

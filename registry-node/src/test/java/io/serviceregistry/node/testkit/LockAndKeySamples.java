@@ -21,6 +21,7 @@ import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.lock.OpenSession;
 import io.serviceregistry.node.core.lock.ReleaseLock;
 import io.serviceregistry.node.core.lock.SessionName;
+import io.serviceregistry.node.core.lock.SessionOrigin;
 import io.serviceregistry.node.core.lock.SessionSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -61,21 +62,24 @@ public final class LockAndKeySamples {
     }
 
     public static LockImage locks() {
-        LockClaim claim = new LockClaim(new LockClaim.Position(LOCK, 21), 37, "10.0.0.3", 22, 23);
+        LockClaim claim = new LockClaim(new LockClaim.Position(LOCK, 21), 37, "10.0.0.3", 22, 23, 0);
         return new LockImage(
                 24,
-                TreePMap.singleton(37L, new LockSession(37, SPEC, 20, "", false)),
+                TreePMap.singleton(37L, new LockSession(37, SPEC, 20, "", false, SessionOrigin.UNKNOWN)),
                 TreePMap.singleton(claim.position(), claim),
                 LockFence.NONE);
     }
 
-    /** Returns {@link #locks} after another client has taken the lock away. */
+    /** Returns the tables with the fields of feature level 14, such as a lock that another client has taken away. */
     public static LockImage revokedLocks() {
-        LockClaim claim = new LockClaim(new LockClaim.Position(LOCK, 21), 37, "10.0.0.3", 0, 24);
+        LockClaim claim = new LockClaim(new LockClaim.Position(LOCK, 21), 37, "10.0.0.3", 0, 24, 0);
+        LockClaim held =
+                new LockClaim(new LockClaim.Position(name("orders/report"), 18), 37, "", 19, 19, 1_799_000_060_000L);
+        SessionOrigin origin = new SessionOrigin("token:orders", "10.0.0.3", 1_799_000_000_000L);
         return new LockImage(
                 24,
-                TreePMap.singleton(37L, new LockSession(37, SPEC, 20, "client", true)),
-                TreePMap.singleton(claim.position(), claim),
+                TreePMap.singleton(37L, new LockSession(37, SPEC, 20, "client", true, origin)),
+                TreePMap.singleton(claim.position(), claim).plus(held.position(), held),
                 LockFence.NONE);
     }
 

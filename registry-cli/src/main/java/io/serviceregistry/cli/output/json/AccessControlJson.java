@@ -31,7 +31,8 @@ public final class AccessControlJson {
         ArrayNode list = json.putArray("grants");
         for (Grant grant : grants) {
             list.add(putStrings(MessageJson.of(grant), "rules", texts(grant.getRulesList()))
-                    .put("expires_at_millis", grant.getExpiresAtMillis() == 0 ? null : grant.getExpiresAtMillis()));
+                    .put("expires_at_millis", grant.getExpiresAtMillis() == 0 ? null : grant.getExpiresAtMillis())
+                    .remove(List.of("etag")));
         }
         return json;
     }

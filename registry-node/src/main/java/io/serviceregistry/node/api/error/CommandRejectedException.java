@@ -66,6 +66,9 @@ public final class CommandRejectedException extends ApiException {
         if (limit == ExceededLimit.NAMESPACE_SIZE && detail == Quota.CLOSED_BYTES) {
             return "the namespace was deleted, and its quota of 1 byte admits no data: registryctl quota clear opens it again";
         }
+        if (hasStaleEtag()) {
+            return "if_etag does not match, because the subject has changed since it was read: nothing was changed";
+        }
         if (reason == RejectionReason.REGISTRY_FULL) {
             return describeLimit() + largestUsers;
         }
@@ -88,10 +91,14 @@ public final class CommandRejectedException extends ApiException {
         if (limit != ExceededLimit.IMPLIED) {
             metadata.put("limit_name", limit.name());
         }
-        if (!reason.detailKey().isEmpty()) {
+        if (!reason.detailKey().isEmpty() && !hasStaleEtag()) {
             metadata.put(reason.detailKey(), Long.toString(detail));
         }
         return metadata;
+    }
+
+    private boolean hasStaleEtag() {
+        return reason == RejectionReason.CONDITION_FAILED && detail == RejectionReason.STALE_ETAG;
     }
 
     private String describeLimit() {

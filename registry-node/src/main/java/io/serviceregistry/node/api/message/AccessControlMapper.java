@@ -6,6 +6,7 @@ import io.serviceregistry.node.auth.MissingPermissionTracker;
 import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.access.RotateToken;
 import io.serviceregistry.node.core.access.SetGrant;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.proto.v1.MissingRight;
@@ -79,12 +80,14 @@ public final class AccessControlMapper {
                 .toList();
     }
 
-    public static io.serviceregistry.proto.v1.Grant grant(Grant grant) {
+    /** Omits the entity tag at a feature level at which a revocation cannot check it. */
+    public static io.serviceregistry.proto.v1.Grant grant(Grant grant, int featureLevel) {
         return io.serviceregistry.proto.v1.Grant.newBuilder()
                 .setWho(grant.principal())
                 .addAllRules(rules(grant.rules()))
                 .setNote(grant.note())
                 .setExpiresAtMillis(grant.expiresAtMillis())
+                .setEtag(featureLevel >= FeatureLevel.CONDITIONAL_REMOVALS ? grant.etag() : 0)
                 .addAllSecrets(grant.secrets().stream()
                         .map(secret -> TokenSecret.newBuilder()
                                 .setCreatedAtUnixMillis(secret.createdAtUnixMillis())

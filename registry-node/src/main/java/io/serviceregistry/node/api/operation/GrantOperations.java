@@ -136,7 +136,7 @@ public final class GrantOperations {
     /** Revokes the permission grant of a subject. */
     public CompletableFuture<RevokeGrantResponse> revokeGrant(ApiCaller caller, RevokeGrantRequest request) {
         var id = RequestFields.requestId(request.hasRequestId(), request.getRequestId());
-        return submit(caller, id, new RevokeGrant(GrantValidator.who(request.getWho())))
+        return submit(caller, id, new RevokeGrant(GrantValidator.who(request.getWho()), request.getIfEtag()))
                 .thenApply(result -> RevokeGrantResponse.newBuilder()
                         .setHeader(headers.of(result.position()))
                         .build());
@@ -171,7 +171,8 @@ public final class GrantOperations {
             ResultPage<Grant> page = ResultPage.first(from, rest, size, grant -> tokens.after(grant.principal()));
             return () -> ListGrantsResponse.newBuilder()
                     .setHeader(headers.of(from))
-                    .addAllGrants(page.map(AccessControlMapper::grant))
+                    .addAllGrants(page.map(grant ->
+                            AccessControlMapper.grant(grant, from.view().image().featureLevel())))
                     .setNextPageToken(page.nextPageToken())
                     .build();
         });

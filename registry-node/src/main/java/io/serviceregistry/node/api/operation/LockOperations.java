@@ -72,9 +72,9 @@ public final class LockOperations {
     }
 
     public CompletableFuture<CommandPosition> closeSession(
-            ApiCaller caller, @Nullable RequestId request, String namespace, long sessionId) {
+            ApiCaller caller, @Nullable RequestId request, String namespace, long sessionId, long ifEtag) {
         CloseSession command = new CloseSession(
-                InstanceValidator.namespace("namespace", namespace), LockAndKeyValidator.sessionId(sessionId));
+                InstanceValidator.namespace("namespace", namespace), LockAndKeyValidator.sessionId(sessionId), ifEtag);
         return submit(caller, WritePriority.LEAVE, request, command).thenApply(CommandResult::position);
     }
 
@@ -201,18 +201,24 @@ public final class LockOperations {
         });
     }
 
-    /** Returns a page of the sessions of a namespace that the caller may use. */
+    /** Returns a page of the sessions with a name prefix that the caller may use. An {@code id} other than 0 selects one of them. */
     public CompletableFuture<ResultPage<LockSession>> sessions(
-            ApiCaller caller, String namespace, long pageSize, String pageToken, ReadConsistencyParameters read) {
-        QualifiedName all = LockAndKeyValidator.prefix("prefix", new QualifiedName(namespace, ""));
+            ApiCaller caller,
+            QualifiedName names,
+            long id,
+            long pageSize,
+            String pageToken,
+            ReadConsistencyParameters read) {
+        QualifiedName prefix = LockAndKeyValidator.prefix("prefix", names);
         int size = PageSize.of(pageSize);
-        PageTokenCodec tokens = PageTokenCodec.ofPrefix("sessions", clusterId, all);
+        PageTokenCodec tokens = PageTokenCodec.ofPrefix("sessions", clusterId, prefix);
         long after = pageToken.isEmpty() ? 0 : tokens.number(tokens.decode(pageToken));
-        return view(caller, all.namespace(), read, null).thenApply(from -> {
+        return view(caller, prefix.namespace(), read, null).thenApply(from -> {
             Stream<LockSession> sessions = from.view()
                     .locks()
                     .openSessionsAfter(after)
-                    .filter(session -> session.spec().name().startsWith(all)
+                    .filter(session -> (id == 0 || session.id() == id)
+                            && session.spec().name().startsWith(prefix)
                             && mayUse(from, session.spec().name()));
             return ResultPage.of(
                     from, sessions, size, session -> true, session -> tokens.after(Long.toString(session.id())));

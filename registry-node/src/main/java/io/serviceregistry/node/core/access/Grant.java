@@ -68,6 +68,16 @@ public record Grant(
         return false;
     }
 
+    /** Returns the value for {@link RevokeGrant#ifEtag}. A use of a token does not change it, and it reveals nothing about a secret. */
+    public long etag() {
+        return new Fingerprint(0)
+                .addAll(rules, rules.size())
+                .add(note)
+                .add(expiresAtMillis)
+                .add(secrets.isEmpty() ? 0 : secrets.get(0).createdAtUnixMillis())
+                .toEtag();
+    }
+
     /** Returns the estimated heap of this grant. */
     public long heapBytes() {
         long bytes = 128 + HeapSize.of(principal) + HeapSize.of(note) + HeapSize.of(tokenHash());

@@ -27,7 +27,7 @@ public final class OverrideEtag {
                 .add(stored.vacantMillis())
                 .add(stored.vacantMillis() == 0 ? stored.expiresAtMillis() : 0);
         stored.exceptions().forEach(service -> hash.add(service.namespace()).add(service.service()));
-        return toTag(hash);
+        return hash.toEtag();
     }
 
     public static long of(@Nullable WeightOverride stored) {
@@ -35,18 +35,14 @@ public final class OverrideEtag {
             return ABSENT;
         }
         WeightOverride.Share share = stored.share();
-        return toTag(ofNote(stored.reason(), stored.owner(), stored.setBy())
+        return ofNote(stored.reason(), stored.owner(), stored.setBy())
                 .add(share != null)
                 .add(share == null ? stored.weight() : share.basisPoints())
-                .add(stored.expiresAtMillis()));
+                .add(stored.expiresAtMillis())
+                .toEtag();
     }
 
     private static Fingerprint ofNote(String reason, String owner, String setBy) {
         return new Fingerprint(0).add(reason).add(owner).add(setBy);
-    }
-
-    /** Returns a positive number that is neither {@link #ANY} nor {@link #ABSENT}. */
-    private static long toTag(Fingerprint hash) {
-        return hash.value() >>> 1 | 2;
     }
 }

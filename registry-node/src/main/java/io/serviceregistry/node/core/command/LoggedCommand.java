@@ -40,4 +40,9 @@ public record LoggedCommand(
     public String author() {
         return caller == null ? "" : caller.author();
     }
+
+    /** Returns the address of the caller, or an empty string if the command has no caller. */
+    public String address() {
+        return caller == null ? "" : caller.address();
+    }
 }

@@ -72,7 +72,7 @@ public enum RejectionReason {
     SESSION_FULL(44, "limit", "the session has reached its limit of {} locks or keys"),
     /** The session neither holds the lock nor waits for it. */
     LOCK_NOT_HELD(45, "the session neither holds the lock nor waits for it"),
-    /** A condition of a key-value transaction does not hold. The detail is its zero-based index. */
+    /** A condition does not hold. The detail is its zero-based index in a key-value transaction, or {@link #STALE_ETAG}. */
     CONDITION_FAILED(
             46,
             "condition",
@@ -106,6 +106,9 @@ public enum RejectionReason {
     NAMESPACE_NOT_FOUND(58, "nothing is stored in this namespace, and no grant names it"),
     /** The stored override does not have the entity tag that the command expects. */
     OVERRIDE_CHANGED(59, "the override was set, edited or cleared after the preview: nothing was changed");
+
+    /** The detail of {@link #CONDITION_FAILED} if the subject of a command no longer has the expected entity tag. */
+    public static final long STALE_ETAG = -1;
 
     private final int number;
     private final String detailKey;

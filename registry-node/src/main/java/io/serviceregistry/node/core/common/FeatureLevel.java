@@ -111,6 +111,12 @@ public final class FeatureLevel {
     /** The feature level from which a lock that is taken from its holder passes on only after the holder must have noticed. */
     public static final int REVOKED_SESSIONS = 14;
 
+    /** The feature level from which a session records who opened it and when, and a lock when it was granted. */
+    public static final int SESSION_ORIGINS = 14;
+
+    /** The feature level from which closing a session and revoking a grant can depend on an entity tag. */
+    public static final int CONDITIONAL_REMOVALS = 14;
+
     /** The feature level from which a registration can redefine an instance without renewing its lease. */
     public static final int KEPT_LEASES = 14;
 

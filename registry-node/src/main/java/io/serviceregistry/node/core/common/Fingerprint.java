@@ -67,6 +67,11 @@ public final class Fingerprint {
         return hash;
     }
 
+    /** Returns the hash as an entity tag, which is positive. It is neither 0, which means no condition, nor 1, which means absent. */
+    public long toEtag() {
+        return hash >>> 1 | 2;
+    }
+
     private static long mix(long z) {
         long a = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
         long b = (a ^ (a >>> 27)) * 0x94D049BB133111EBL;

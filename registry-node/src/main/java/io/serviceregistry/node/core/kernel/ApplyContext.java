@@ -13,6 +13,7 @@ public final class ApplyContext {
     long wallMillis;
     long requestCutoffMillis;
     String author = "";
+    String address = "";
     String clientId = "";
     private ClusterSettings settings;
     private int featureLevel;
@@ -73,6 +74,11 @@ public final class ApplyContext {
     /** Returns who sent the current command, or an empty string if its caller is anonymous or the feature level records none. */
     public String author() {
         return featureLevel >= FeatureLevel.RECORDED_USERS ? author : "";
+    }
+
+    /** Returns the address of the current command's caller, or an empty string if it has none. */
+    public String address() {
+        return address;
     }
 
     /** Returns the client id in the current command's request id, or an empty string if it has none. */

@@ -101,6 +101,7 @@ public final class StateMachineKernel {
             return rejected(index, RejectionReason.DEADLINE_PASSED, command.notAfterMillis());
         }
         context.author = command.author();
+        context.address = command.address();
         context.clientId = request == null ? "" : request.clientId();
         CommandOutcome outcome = handlers.apply(command.command().asAppliedAt(context.featureLevel()));
         context.clientId = "";

@@ -10,8 +10,10 @@ import io.serviceregistry.node.core.common.QualifiedName;
  * @param value text that the holder publishes, such as the address of an elected leader
  * @param token the fencing token, which is the revision at which the lock was granted; 0 if the session waits or is revoked
  * @param modifiedRevision the revision at which the claim was created, granted or given a new value
+ * @param grantedAtUnixMillis the leader's wall-clock time at which the token was granted, which is only displayed; 0 if unknown or not granted
  */
-public record LockClaim(Position position, long sessionId, String value, long token, long modifiedRevision)
+public record LockClaim(
+        Position position, long sessionId, String value, long token, long modifiedRevision, long grantedAtUnixMillis)
         implements Fingerprint.Part {
     /** The lock, and the revision at which the claim was created. Sorts the claims of a lock in FIFO order. */
     public record Position(QualifiedName lock, long revision) implements Comparable<Position> {
@@ -44,5 +46,8 @@ public record LockClaim(Position position, long sessionId, String value, long to
                 .add(value)
                 .add(token)
                 .add(modifiedRevision);
+        if (grantedAtUnixMillis != 0) {
+            fingerprint.add(grantedAtUnixMillis);
+        }
     }
 }

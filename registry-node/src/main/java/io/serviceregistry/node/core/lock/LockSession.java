@@ -10,10 +10,11 @@ import io.serviceregistry.node.core.common.Fingerprint;
  * @param opener the client id of the request that opened the session, or empty if it had none; never shown to callers
  * @param revoked true if another client has ended the session, which then only blocks its former locks until its lease expires
  */
-public record LockSession(long id, SessionSpec spec, long createdRevision, String opener, boolean revoked)
+public record LockSession(
+        long id, SessionSpec spec, long createdRevision, String opener, boolean revoked, SessionOrigin origin)
         implements Fingerprint.Part {
     public LockSession asRevoked() {
-        return new LockSession(id, spec, createdRevision, opener, true);
+        return new LockSession(id, spec, createdRevision, opener, true, origin);
     }
 
     @Override
@@ -21,6 +22,9 @@ public record LockSession(long id, SessionSpec spec, long createdRevision, Strin
         fingerprint.add(id).add(spec).add(createdRevision);
         if (revoked || !opener.isEmpty()) {
             fingerprint.add(opener).add(revoked);
+        }
+        if (!origin.equals(SessionOrigin.UNKNOWN)) {
+            fingerprint.add(origin);
         }
     }
 }

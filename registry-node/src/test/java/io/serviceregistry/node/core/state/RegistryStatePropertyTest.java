@@ -92,6 +92,7 @@ class RegistryStatePropertyTest {
                                     "topics",
                                     "locks.topics",
                                     "locks.onSessionEnd",
+                                    "locks.keysOfSession",
                                     "keys.locks",
                                     "keys.topics",
                                     "keys.bootstrapId")
@@ -99,7 +100,7 @@ class RegistryStatePropertyTest {
                             // the session that was used last, and lower bounds of the times of cleanups
                             .ignoringFields("requests.open", "requests.openId", "requests.checks")
                             // the caller of the last command
-                            .ignoringFieldsMatchingRegexes(".*context\\.author")
+                            .ignoringFieldsMatchingRegexes(".*context\\.(author|address)")
                             .ignoringFieldsMatchingRegexes(HANDLER_TABLES, LOOKUP_CACHES, LOADED_ON_DEMAND)
                             .isEqualTo(live);
                 }

@@ -9,6 +9,9 @@ import java.util.stream.Stream;
 final class InvalidLockAndKeyCases {
     /** Request fields that accept any value. */
     static final Set<String> UNCONSTRAINED = Set.of(
+            "CloseSessionRequest.if_etag",
+            "ListSessionsRequest.session_id",
+            "ListSessionsRequest.with_holdings",
             "WatchLockRequest.known_revision",
             "ListKeysRequest.keys_only",
             "PutKeyRequest.flags",
@@ -27,7 +30,7 @@ final class InvalidLockAndKeyCases {
             GetKey PutKey DeleteKey | key | key: '@1025@' | key
             GetKey PutKey DeleteKey | key | key: '\\000' | key
             GetKey PutKey DeleteKey | key | key: 'a\\357\\277\\277' | key
-            ListLocks ListKeys WatchKeys | prefix | prefix: '@1025@' | prefix
+            ListSessions ListLocks ListKeys WatchKeys | prefix | prefix: '@1025@' | prefix
             ListLocks ListKeys WatchKeys | prefix | prefix: 'a\\000' | prefix
             ListSessions ListLocks ListKeys DescribeKeyStore | page_size | page_size: 1001 | page_size
             ListSessions ListLocks ListKeys DescribeKeyStore | page_token | page_token: 'x' | page token

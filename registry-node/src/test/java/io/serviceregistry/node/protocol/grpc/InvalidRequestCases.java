@@ -43,6 +43,7 @@ final class InvalidRequestCases {
             "DeregisterRequest.reason",
             "DeregisterRequest.crashed",
             "ListMembersRequest.without_status",
+            "RevokeGrantRequest.if_etag",
             "DeleteNamespaceRequest.dry_run",
             "DeleteNamespaceRequest.force",
             "DrainRequest.dry_run",

@@ -3,6 +3,7 @@ package io.serviceregistry.node.protocol.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.common.ChangeTopic;
@@ -65,6 +66,28 @@ class LockAndKeyRoutesTest {
                 .untilAsserted(
                         () -> ParsedRequestPools.fill(rest.listener.quota()).close());
         assertThat(waiting).isNotDone();
+    }
+
+    @Test
+    void aSessionIsClosedOnlyIfItStillHasTheLocksAndKeysThatWereListed() throws Exception {
+        rest.ok(acquire());
+        JsonNode holder = rest.ok(rest.send("GET", NAMESPACE + "/locks", "")).at("/sessions/0");
+        assertThat(holder.get("address").asText()).isEqualTo("127.0.0.1");
+        String id = holder.get("id").asText();
+        String listed = NAMESPACE + "/sessions?with_holdings=true&session_id=" + id;
+        String close = NAMESPACE + "/sessions/" + id + "?if_etag=";
+        String etag = rest.ok(rest.send("GET", listed, ""))
+                .at("/sessions/0/holdings/etag")
+                .asText();
+
+        rest.ok(rest.send("PUT", NAMESPACE + "/keys/value", "{\"key\": \"worker\", \"session_id\": " + id + "}"));
+
+        assertThat(rest.send("DELETE", close + etag, "").body()).contains("CONDITION_FAILED", "if_etag does not match");
+        JsonNode holdings = rest.ok(rest.send("GET", listed, "")).at("/sessions/0/holdings");
+        assertThat(holdings.get("locks")).hasToString("[\"a\"]");
+        assertThat(holdings.get("keys")).hasToString("[\"worker\"]");
+        rest.ok(rest.send("DELETE", close + holdings.get("etag").asText(), ""));
+        assertThat(rest.ok(rest.send("GET", listed, "")).get("sessions")).isEmpty();
     }
 
     @Test

@@ -61,7 +61,7 @@ public final class AccessDomain implements Domain {
         handlers.add(SetGrant.class, this::set);
         handlers.add(RotateToken.class, this::rotate);
         handlers.addAlwaysDone(RecordTokenUses.class, this::recordUses);
-        handlers.add(RevokeGrant.class, command -> revoke(command.principal()));
+        handlers.add(RevokeGrant.class, this::revoke);
         handlers.addAlwaysDone(SetClosed.class, this::setEnforced);
     }
 
@@ -176,6 +176,13 @@ public final class AccessDomain implements Domain {
             }
         }
         access = new AccessPolicy(access.enforced(), access.revision(), grants.map());
+    }
+
+    private CommandOutcome revoke(RevokeGrant command) {
+        Grant grant = grants.find(command.principal());
+        return grant != null && command.ifEtag() != 0 && command.ifEtag() != grant.etag()
+                ? new CommandOutcome.Rejected(RejectionReason.CONDITION_FAILED, RejectionReason.STALE_ETAG)
+                : revoke(command.principal());
     }
 
     private CommandOutcome revoke(String principal) {

@@ -135,6 +135,7 @@ public final class KeyValueDomain implements Domain {
         delaysByTime.addAll(image.lockDelays().values());
         image.entries().values().forEach(this::index);
         locks.onSessionEnd(this::onSessionEnd);
+        locks.findKeysWith(this::keysOf);
     }
 
     @Override

@@ -25,18 +25,22 @@ import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.lock.OpenSession;
 import io.serviceregistry.node.core.lock.ReleaseLock;
 import io.serviceregistry.node.core.lock.SessionCommand;
+import io.serviceregistry.node.core.lock.SessionHoldings;
 import io.serviceregistry.node.core.lock.SessionName;
+import io.serviceregistry.node.core.lock.SessionOrigin;
 import io.serviceregistry.node.core.lock.SessionSpec;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.quota.Growth;
 import io.serviceregistry.node.core.quota.state.QuotaDomain;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -77,6 +81,7 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
     private final Map<Long, SortedMap<QualifiedName, LockClaim>> claimsBySession = new TreeMap<>();
 
     private Consumer<LockSession> onSessionEnd = session -> {};
+    private LongFunction<Collection<QualifiedName>> keysOfSession = id -> List.of();
     private long revision;
     private LockFence fence;
 
@@ -112,6 +117,11 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
     /** Sets the listener that removes whatever another domain has attached to a session. It runs within the same command. */
     public void onSessionEnd(Consumer<LockSession> listener) {
         onSessionEnd = listener;
+    }
+
+    /** Sets the function that returns the sorted keys of a session, which another domain stores. */
+    public void findKeysWith(LongFunction<Collection<QualifiedName>> keys) {
+        keysOfSession = keys;
     }
 
     @Override
@@ -218,7 +228,10 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
         boolean identified = context.featureLevel() >= FeatureLevel.REVOKED_SESSIONS
                 && !context.clientId().startsWith(RequestId.ASSIGNED_PREFIX);
         String opener = identified ? context.clientId() : "";
-        sessions.put(lease.id(), new LockSession(lease.id(), spec, advanceRevision(), opener, false));
+        SessionOrigin origin = context.featureLevel() >= FeatureLevel.SESSION_ORIGINS
+                ? new SessionOrigin(context.author(), context.address(), context.wallMillis())
+                : SessionOrigin.UNKNOWN;
+        sessions.put(lease.id(), new LockSession(lease.id(), spec, advanceRevision(), opener, false, origin));
         claimsBySession.put(lease.id(), new TreeMap<>());
         topics.accept(ChangeTopic.sessions(spec.name().namespace()));
         return new CommandOutcome.Registered(lease.id());
@@ -231,7 +244,15 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
                 || (session.revoked() && isTakenAway(session))) {
             return new CommandOutcome.Rejected(RejectionReason.SESSION_NOT_FOUND, command.sessionId());
         }
+        if (command.ifEtag() != 0
+                && command.ifEtag() != holdingsOf(session.id()).etag()) {
+            return new CommandOutcome.Rejected(RejectionReason.CONDITION_FAILED, RejectionReason.STALE_ETAG);
+        }
         return close(session, isTakenAway(session));
+    }
+
+    private SessionHoldings holdingsOf(long sessionId) {
+        return new SessionHoldings(claimsOf(sessionId).values(), keysOfSession.apply(sessionId));
     }
 
     private CommandOutcome close(LockSession session, boolean takenAway) {
@@ -258,7 +279,7 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
         advanceRevision();
         for (LockClaim claim : List.copyOf(claimsOf(session.id()).values())) {
             if (claim.isGranted()) {
-                put(new LockClaim(claim.position(), claim.sessionId(), claim.value(), 0, revision));
+                put(new LockClaim(claim.position(), claim.sessionId(), claim.value(), 0, revision, 0));
                 topics.accept(ChangeTopic.lockHolder(claim.lock()));
             } else {
                 remove(claim);
@@ -300,7 +321,13 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
                 return overQuota;
             }
             if (!own.value().equals(command.value())) {
-                put(new LockClaim(own.position(), own.sessionId(), command.value(), own.token(), advanceRevision()));
+                put(new LockClaim(
+                        own.position(),
+                        own.sessionId(),
+                        command.value(),
+                        own.token(),
+                        advanceRevision(),
+                        own.grantedAtUnixMillis()));
             }
             return new CommandOutcome.Updated(own.token());
         }
@@ -328,7 +355,8 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
                 command.sessionId(),
                 command.value(),
                 token,
-                revision));
+                revision,
+                available ? grantTime() : 0));
         return new CommandOutcome.Updated(token);
     }
 
@@ -365,8 +393,12 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
     }
 
     private void grant(LockClaim waiter) {
-        put(new LockClaim(waiter.position(), waiter.sessionId(), waiter.value(), revision, revision));
+        put(new LockClaim(waiter.position(), waiter.sessionId(), waiter.value(), revision, revision, grantTime()));
         topics.accept(ChangeTopic.lockWaiter(waiter.lock(), waiter.sessionId()));
+    }
+
+    private long grantTime() {
+        return context.featureLevel() >= FeatureLevel.SESSION_ORIGINS ? context.wallMillis() : 0;
     }
 
     private void put(LockClaim claim) {

@@ -135,7 +135,7 @@ record ConsulSessionHandler(ApiOperations operations, ConsulCatalogCache catalog
     /** Closes a session. Succeeds if it has already ended. */
     static CompletableFuture<Void> close(LockOperations locks, ApiCaller caller, String namespace, long id) {
         return completedFuture(id)
-                .thenCompose(closing -> locks.closeSession(caller, null, namespace, closing))
+                .thenCompose(closing -> locks.closeSession(caller, null, namespace, closing, 0))
                 .thenRun(() -> {})
                 .exceptionallyCompose(
                         failure -> ConsulKeyWriter.findRejection(failure, RejectionReason.SESSION_NOT_FOUND)

@@ -29,7 +29,6 @@ import io.serviceregistry.proto.v1.ReleaseLockRequest;
 import io.serviceregistry.proto.v1.ReleaseLockResponse;
 import io.serviceregistry.proto.v1.ResumeLocksRequest;
 import io.serviceregistry.proto.v1.ResumeLocksResponse;
-import io.serviceregistry.proto.v1.Session;
 import io.serviceregistry.proto.v1.WatchLockRequest;
 import io.serviceregistry.proto.v1.WatchLockResponse;
 import java.time.Duration;
@@ -61,7 +60,7 @@ final class LockGrpcService extends LockServiceGrpc.LockServiceImplBase {
                 },
                 opened -> OpenSessionResponse.newBuilder()
                         .setHeader(headers.of(opened.position()))
-                        .setSession(session(opened.sessionId(), spec))
+                        .setSession(SessionMapper.session(opened.sessionId(), spec))
                         .build());
     }
 
@@ -73,7 +72,8 @@ final class LockGrpcService extends LockServiceGrpc.LockServiceImplBase {
                         caller,
                         RequestFields.requestId(request.hasRequestId(), request.getRequestId()),
                         request.getNamespace(),
-                        request.getSessionId()),
+                        request.getSessionId(),
+                        request.getIfEtag()),
                 position -> CloseSessionResponse.newBuilder()
                         .setHeader(headers.of(position))
                         .build());
@@ -85,15 +85,14 @@ final class LockGrpcService extends LockServiceGrpc.LockServiceImplBase {
                 observer,
                 caller -> locks.sessions(
                         caller,
-                        request.getNamespace(),
+                        new QualifiedName(request.getNamespace(), request.getPrefix()),
+                        request.getSessionId(),
                         Integer.toUnsignedLong(request.getPageSize()),
                         request.getPageToken(),
                         RequestFields.read(request.getRead())),
                 page -> ListSessionsResponse.newBuilder()
                         .setHeader(headers.of(page.from()))
-                        .addAllSessions(page.items().stream()
-                                .map(each -> session(each.id(), each.spec()))
-                                .toList())
+                        .addAllSessions(SessionMapper.sessions(page, request))
                         .setNextPageToken(page.nextPageToken())
                         .build());
     }
@@ -197,15 +196,8 @@ final class LockGrpcService extends LockServiceGrpc.LockServiceImplBase {
                                 .map(holder -> lock(page.from(), holder))
                                 .toList())
                         .setNextPageToken(page.nextPageToken())
+                        .addAllSessions(SessionMapper.holders(page))
                         .build());
-    }
-
-    private static Session session(long id, SessionSpec spec) {
-        return Session.newBuilder()
-                .setId(id)
-                .setName(spec.name().name())
-                .setTtlMillis(spec.ttlMillis())
-                .build();
     }
 
     private static HeldLock lock(AuthorizedReadView from, LockClaim holder) {
@@ -215,6 +207,7 @@ final class LockGrpcService extends LockServiceGrpc.LockServiceImplBase {
                 .setValue(holder.value())
                 .setToken(holder.token())
                 .setModifiedRevision(holder.modifiedRevision())
+                .setAcquiredAtUnixMillis(holder.grantedAtUnixMillis())
                 .setWaiters(from.view().locks().queue(holder.lock()).size() - 1)
                 .build();
     }

@@ -387,10 +387,16 @@ record AccessControlModel(ModelState state) {
         return done(!grant.build().equals(previous));
     }
 
-    Outcome revoke(String who) {
-        return state.grants.remove(who) == null
-                ? ModelOutcomes.rejected(ErrorReason.ERROR_REASON_GRANT_NOT_FOUND)
-                : done(true);
+    Outcome revoke(String who, long ifEtag) {
+        GrantRecord grant = state.grants.get(who);
+        if (grant == null) {
+            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_GRANT_NOT_FOUND);
+        }
+        if (ifEtag != 0 && ifEtag != EtagModel.tagOfGrant(grant)) {
+            return EtagModel.STALE;
+        }
+        state.grants.remove(who);
+        return done(true);
     }
 
     /** Returns what is left of a grant when a namespace is deleted, or null if it is revoked. */

@@ -1,21 +1,29 @@
 package io.serviceregistry.bench.robustness.model;
 
+import io.serviceregistry.proto.log.v1.GrantRecord;
+import io.serviceregistry.proto.log.v1.LockClaimRecord;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
+import io.serviceregistry.proto.log.v1.Outcome;
+import io.serviceregistry.proto.log.v1.Rule;
 import io.serviceregistry.proto.log.v1.ServiceKey;
 import io.serviceregistry.proto.log.v1.WeightOverrideRecord;
 import io.serviceregistry.proto.log.v1.WeightScopeRecord;
+import io.serviceregistry.proto.v1.ErrorReason;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Models the entity tags on which the changes of overrides can be conditional. */
+/** Models the entity tags on which the changes of overrides, the closing of sessions and revocations can be conditional. */
 record EtagModel(ModelState state) {
     static final int LEVEL = 14;
+
+    /** The outcome if a session or a grant has another tag. */
+    static final Outcome STALE = ModelOutcomes.rejected(ErrorReason.ERROR_REASON_CONDITION_FAILED, -1);
 
     private static final long ABSENT = 1;
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
-    /** Returns the tag that a command expects, or 0 if it has no such condition. */
+    /** Returns the tag that a command expects of an override, or 0 if it has no such condition. */
     static long conditionOf(LoggedCommand command) {
         return command.getSetOverride().getIfEtag()
                 | command.getSetWideOverride().getIfEtag()
@@ -27,6 +35,34 @@ record EtagModel(ModelState state) {
 
     boolean rejects(LoggedCommand command) {
         return conditionOf(command) != 0 && conditionOf(command) != storedTag(command);
+    }
+
+    long tagOfSession(long id) {
+        List<LockClaimRecord> claims =
+                state.claims().filter(claim -> claim.getSessionId() == id).toList();
+        List<Long> words = new ArrayList<>(List.of((long) claims.size()));
+        for (LockClaimRecord claim : claims) {
+            words.addAll(wordsOf(claim.getLock().getName()));
+            words.add(claim.getToken());
+        }
+        state.keys.forEach((key, row) -> {
+            if (row.getSessionId() == id) {
+                words.addAll(wordsOf(key.name()));
+            }
+        });
+        return hash(words);
+    }
+
+    static long tagOfGrant(GrantRecord grant) {
+        List<Long> words = new ArrayList<>(List.of((long) grant.getRulesCount()));
+        for (Rule rule : grant.getRulesList()) {
+            words.add((long) rule.getVerbsCount());
+            rule.getVerbsList().forEach(verb -> words.add(verb.longValue()));
+            words.addAll(wordsOf(rule.getNamespace(), rule.getService()));
+        }
+        words.addAll(wordsOf(grant.getNote()));
+        words.addAll(List.of(grant.getExpiresAtMillis(), grant.getCreatedAtUnixMillis()));
+        return hash(words);
     }
 
     private long storedTag(LoggedCommand command) {

@@ -29,6 +29,7 @@ public final class LockAndKeyReadModel {
                     .setValue(holder.getValue())
                     .setToken(holder.getToken())
                     .setModifiedRevision(holder.getModifiedRevision())
+                    .setAcquiredAtUnixMillis(holder.getGrantedAtUnixMillis())
                     .setWaiters(queue.size() - 1);
         }
         return response.build();

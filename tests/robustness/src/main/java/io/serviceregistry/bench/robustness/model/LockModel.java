@@ -17,12 +17,13 @@ import java.util.Optional;
 /** Models sessions and locks, as specified in docs/internals/model.md. */
 record LockModel(ModelState state, ModelChangeCollector changes) {
     private static final int REVOCATION_LEVEL = 14;
+    private static final int ORIGIN_LEVEL = 14;
     private static final int MAX_PER_SESSION = 100;
     private static final int MAX_SESSIONS = 10_000;
     private static final int MAX_WAITERS = 1_000;
     private static final int MAX_CLAIMS = 50_000;
 
-    Outcome open(OpenSession command, String client) {
+    Outcome open(OpenSession command, String client, String author, String address) {
         if (state.sessions.size() >= MAX_SESSIONS) {
             return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_TOO_MANY_SESSIONS, MAX_SESSIONS);
         }
@@ -37,6 +38,9 @@ record LockModel(ModelState state, ModelChangeCollector changes) {
         if (state.level >= REVOCATION_LEVEL && !client.startsWith("node:")) {
             session.setOpener(client);
         }
+        if (state.level >= ORIGIN_LEVEL) {
+            session.setOpenedBy(author).setAddress(address).setOpenedAtUnixMillis(state.wallMillis);
+        }
         state.sessions.put(id, session.setCreatedRevision(nextRevision()).build());
         return Outcome.newBuilder().setRegisteredLeaseId(id).build();
     }
@@ -49,6 +53,9 @@ record LockModel(ModelState state, ModelChangeCollector changes) {
         }
         if (isForeign(session, client) && session.getRevoked()) {
             return sessionNotFound(id);
+        }
+        if (command.getIfEtag() != 0 && command.getIfEtag() != new EtagModel(state).tagOfSession(id)) {
+            return EtagModel.STALE;
         }
         if (isForeign(session, client) && claimsOf(id).stream().anyMatch(claim -> claim.getToken() != 0)) {
             return revoke(session);
@@ -78,6 +85,7 @@ record LockModel(ModelState state, ModelChangeCollector changes) {
                                 0,
                                 claim.toBuilder()
                                         .setToken(0)
+                                        .setGrantedAtUnixMillis(0)
                                         .setModifiedRevision(revision)
                                         .build());
             }
@@ -183,6 +191,7 @@ record LockModel(ModelState state, ModelChangeCollector changes) {
                     0,
                     queue.get(0).toBuilder()
                             .setToken(revision)
+                            .setGrantedAtUnixMillis(state.level >= ORIGIN_LEVEL ? state.wallMillis : 0)
                             .setModifiedRevision(revision)
                             .build());
             changes.grants.add(queue.get(0));

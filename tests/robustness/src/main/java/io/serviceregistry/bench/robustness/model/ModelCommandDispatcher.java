@@ -40,7 +40,12 @@ record ModelCommandDispatcher(
                         command.getDeregister().getKey(),
                         command.getDeregister().getLeaseId());
             case EXPIRE -> leases.expire(command.getExpire());
-            case OPEN_SESSION -> locks.open(command.getOpenSession(), client);
+            case OPEN_SESSION ->
+                locks.open(
+                        command.getOpenSession(),
+                        client,
+                        grants.author(command),
+                        command.getCaller().getAddress());
             case CLOSE_SESSION -> locks.close(command.getCloseSession(), client);
             case ACQUIRE_LOCK -> locks.acquire(command.getAcquireLock());
             case RELEASE_LOCK -> locks.release(command.getReleaseLock(), client);
@@ -144,7 +149,10 @@ record ModelCommandDispatcher(
             case ROTATE_TOKEN -> grants.rotate(command.getRotateToken());
             case RECORD_TOKEN_USES ->
                 grants.recordUses(command.getRecordTokenUses().getUsesList());
-            case REVOKE_GRANT -> grants.revoke(command.getRevokeGrant().getWho());
+            case REVOKE_GRANT ->
+                grants.revoke(
+                        command.getRevokeGrant().getWho(),
+                        command.getRevokeGrant().getIfEtag());
             case SET_CLOSED -> grants.setClosed(command.getSetClosed().getClosed());
             case REPORT_CHECK -> registrations.report(command.getReportCheck());
             case REMOVE_CRITICAL -> leases.removeCritical(command.getRemoveCritical());

@@ -148,6 +148,10 @@ public final class RegistryModel {
                 || !command.getDeregister().getReason().isEmpty()) {
             return DEREGISTRATION_REASONS_LEVEL;
         }
+        if (command.getCloseSession().getIfEtag() != 0
+                || command.getRevokeGrant().getIfEtag() != 0) {
+            return EtagModel.LEVEL;
+        }
         if (command.hasDeleteNamespace()) {
             return NamespaceDeletionModel.LEVEL;
         }

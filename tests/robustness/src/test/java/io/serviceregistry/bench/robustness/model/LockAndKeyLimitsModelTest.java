@@ -3,6 +3,8 @@ package io.serviceregistry.bench.robustness.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.codec.OutcomeCodec;
+import io.serviceregistry.node.core.access.RevokeGrant;
+import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LogEntryHeader;
@@ -19,11 +21,15 @@ import io.serviceregistry.node.core.kv.SetKeyValueLimits;
 import io.serviceregistry.node.core.lock.AcquireLock;
 import io.serviceregistry.node.core.lock.CloseSession;
 import io.serviceregistry.node.core.lock.OpenSession;
+import io.serviceregistry.node.core.lock.ReleaseLock;
 import io.serviceregistry.node.core.lock.ResumeLocks;
+import io.serviceregistry.node.core.lock.SessionHoldings;
 import io.serviceregistry.node.core.lock.SessionSpec;
+import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.state.BackupRestorer;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.RandomLog.LogEntry;
 import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.proto.log.v1.Outcome;
@@ -35,8 +41,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.pcollections.TreePSet;
 
-/** Compares the model with the node at the limits of locks, lock delays and tombstones, which random logs do not reach. */
+/** Compares the model with the node at the limits of locks, lock delays and tombstones, and for entity tags, which random logs do not reach. */
 class LockAndKeyLimitsModelTest {
     private RegistryState node = new RegistryState(StateImage.empty());
     private RegistryModel model = new RegistryModel();
@@ -132,6 +139,46 @@ class LockAndKeyLimitsModelTest {
     }
 
     @Test
+    void bothCloseASessionOnlyIfItStillHasTheSameLocksAndKeys() {
+        Stream.of(open(), open(), acquire("taken", 2), acquire("held", 1), acquire("taken", 1))
+                .forEach(this::applyToBoth);
+        QualifiedName held = new QualifiedName("default", "held");
+
+        for (List<Command> change : List.<List<Command>>of(
+                List.of(put(1, i -> "key", 1)),
+                List.of(new ReleaseLock(new QualifiedName("default", "taken"), 2)),
+                List.of(new ReleaseLock(held, 1), acquire("held", 1)))) {
+            Command close = closeAsShown(1);
+            change.forEach(this::applyToBoth);
+            assertThat(applyToBoth(close)).as("after %s", change).isEqualTo(ErrorReason.ERROR_REASON_CONDITION_FAILED);
+        }
+
+        Command close = closeAsShown(1);
+        Stream.of(put(1, i -> "key", 1), new AcquireLock(held, 1, "another value", true))
+                .forEach(this::applyToBoth);
+        assertThat(applyToBoth(close)).isEqualTo(ErrorReason.ERROR_REASON_UNSPECIFIED);
+        assertThat(node.image().locks().sessions()).containsOnlyKeys(2L);
+    }
+
+    @Test
+    void bothRevokeAGrantOnlyIfItIsUnchanged() {
+        List<AccessRule> rules = List.of(AccessRule.ALL_LOCKS_AND_KEYS);
+        applyToBoth(AuthFixtures.byOperator(new SetGrant("jwt:ana", List.of(), "on call", null, "")));
+
+        for (Command change : List.of(
+                new SetGrant("jwt:ana", rules, null, null, ""),
+                new SetGrant("jwt:ana", rules, "lead", null, ""),
+                new SetGrant("jwt:ana", rules, null, 60_000L, ""))) {
+            LoggedCommand revoke = revokeAsShown("jwt:ana");
+            applyToBoth(AuthFixtures.byOperator(change));
+            assertThat(applyToBoth(revoke)).as("after %s", change).isEqualTo(ErrorReason.ERROR_REASON_CONDITION_FAILED);
+        }
+
+        assertThat(applyToBoth(revokeAsShown("jwt:ana"))).isEqualTo(ErrorReason.ERROR_REASON_UNSPECIFIED);
+        assertThat(node.image().access().grants()).isEmpty();
+    }
+
+    @Test
     void bothSuspendKeyWritesAfterARestore() {
         node = new RegistryState(BackupRestorer.of(node.image()));
         fill(Stream.of("west", "north").map(name -> new SetRemote(RemoteSamples.remote(name), false)));
@@ -183,6 +230,20 @@ class LockAndKeyLimitsModelTest {
         return new KeyTransaction("default", List.of(KeyOperation.of(KeyOperation.Type.DELETE_PREFIX, prefix, 0)));
     }
 
+    private Command closeAsShown(long session) {
+        StateImage image = node.image();
+        var claims = image.locks().claims().values().stream()
+                .filter(claim -> claim.sessionId() == session)
+                .toList();
+        var keys = image.keys().keysBySession().getOrDefault(session, TreePSet.empty());
+        return new CloseSession("default", session, new SessionHoldings(claims, keys).etag());
+    }
+
+    private LoggedCommand revokeAsShown(String who) {
+        return AuthFixtures.byOperator(
+                new RevokeGrant(who, node.image().access().grants().get(who).etag()));
+    }
+
     private static Command open() {
         return new OpenSession(SessionSpec.of(new QualifiedName("default", "s"), 0));
     }
@@ -198,8 +259,11 @@ class LockAndKeyLimitsModelTest {
 
     /** Asserts that model and node have the same outcome, and returns its rejection reason, which is unspecified on success. */
     private ErrorReason applyToBoth(Command command) {
-        LogEntry entry = new LogEntry(
-                new LogEntryHeader(1, model.logIndex() + 1, 1, 0), List.of(LoggedCommand.internal(command)));
+        return applyToBoth(LoggedCommand.internal(command));
+    }
+
+    private ErrorReason applyToBoth(LoggedCommand command) {
+        LogEntry entry = new LogEntry(new LogEntryHeader(1, model.logIndex() + 1, 1, 0), List.of(command));
         Outcome outcome = model.apply(entry.header().logIndex(), 1, ModelMatchesNodeTest.proto(entry))
                 .get(0)
                 .outcome();
