@@ -7,6 +7,9 @@ import Provider from 'oidc-provider';
 const [port, origin] = process.argv.slice(2);
 const RESOURCE = 'urn:registry';
 const USERS = new Map(Object.entries({
+  ada: {groups: ['admins']},
+  bo: {groups: ['admins']},
+  sam: {groups: ['shop']},
   ana: {groups: ['team']},
   rené: {groups: ['viewers']},
   victor: {groups: ['viewers']},
@@ -28,7 +31,8 @@ const provider = new Provider(`http://localhost:${port}`, {
   pkce: {required: () => true},
   clientBasedCORS: (context, from) => from === origin,
   issueRefreshToken: () => true,
-  findAccount: (context, sub) => ({accountId: sub, claims: () => ({sub})}),
+  findAccount: (context, sub) => ({accountId: sub, claims: () => ({sub, email: 'unverified@example.com'})}),
+  claims: {openid: ['sub', 'email']},
   extraTokenClaims: (context, {accountId}) => ({groups: USERS.get(accountId).groups}),
   ttl: {AccessToken: (context, {accountId}) => USERS.get(accountId).seconds ?? 300},
   // The default pages load fonts from the internet, so all of them are replaced.

@@ -1,11 +1,12 @@
 // The entry point: connects routing, data loading and rendering.
 import {el, render} from './dom.js';
+import {takeDraft} from './drafts.js';
 import {impliedNamespace, missingPermission} from './permissions.js';
 import {refresh, startPolling} from './polling.js';
 import {parseRoute} from './route.js';
 import {startSignIn} from './sign-in.js';
-import {changed, onChange, resetPage, state} from './state.js';
-import {openDialogFromUrl, syncDialog} from './view/dialog.js';
+import {changed, closeWork, onChange, resetPage, state} from './state.js';
+import {openDialog, openDialogFromUrl, syncDialog} from './view/dialog.js';
 import {shell, showsPage} from './view/shell.js';
 import {watchRoute} from './watch.js';
 
@@ -16,6 +17,7 @@ onChange(() => {
   if (hasLostNamespace()) {
     navigate();
   }
+  restoreDraft();
   render(shell(), app);
   syncDialog(showsPage());
   if (focusPending) {
@@ -23,6 +25,14 @@ onChange(() => {
     (document.querySelector('#main .query input') ?? document.querySelector('#main h1'))?.focus();
   }
 });
+
+function restoreDraft() {
+  const {dialog, newToken = state.newToken} = takeDraft() ?? {};
+  state.newToken = newToken;
+  if (dialog) {
+    openDialog(dialog.name, dialog.values);
+  }
+}
 
 function routeInUrl() {
   return parseRoute(location.hash, impliedNamespace());
@@ -55,6 +65,7 @@ function navigate() {
 const signInError = await startSignIn();
 window.addEventListener('hashchange', () => {
   focusPending = !isOtherTab(routeInUrl());
+  closeWork();
   navigate();
 });
 app.replaceChildren();

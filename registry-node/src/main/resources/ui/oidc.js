@@ -44,7 +44,7 @@ export async function completeAuthorization() {
   const tokens = await requestTokens({grant_type: 'authorization_code', code: response.code, redirect_uri: REDIRECT_URI, code_verifier: request.verifier});
   const user = claimsOf(tokens.idToken);
   check(isFor(OIDC.clientId, tokens.idToken) && user.nonce === request.nonce, 'The ID token does not belong to this sign-in.');
-  return {...tokens, user: String(user.preferred_username ?? user.email ?? user.name ?? user.sub)};
+  return {...tokens, subject: `${user.iss} ${user.sub}`};
 }
 
 /** Names the scopes, because some providers otherwise issue no ID token. One that has granted only some of them rejects that. */

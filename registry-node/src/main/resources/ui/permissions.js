@@ -36,14 +36,31 @@ export function mayOperate() {
 
 /** Returns the namespaces, or their patterns, in which the user may discover services. */
 export function discoverScopes() {
-  return [...new Set(rulesWith('DISCOVER').map(rule => rule.namespace || 'default'))].sort();
+  return scopesOf('DISCOVER');
 }
 
-/** Returns the namespace for a URL that names none: "default", unless the user may discover services only in others. */
+/** Returns the namespaces, or their patterns, in which the user may read locks or keys. */
+export function lockAndKeyScopes() {
+  return scopesOf('LOCK', 'KV_READ');
+}
+
+function scopesOf(...verbs) {
+  return [...new Set(verbs.flatMap(rulesWith).map(rule => rule.namespace || 'default'))].sort();
+}
+
+/** Returns the namespaces that the node has listed for the user, and those in which a rule lets the user read locks or keys. */
+export function knownNamespaces() {
+  return [
+    ...lockAndKeyScopes().filter(scope => !scope.endsWith('*')),
+    ...resource('namespaces').value?.namespaces.map(each => each.namespace) ?? [],
+    ...resource('keyStore').value?.namespaces ?? [],
+  ];
+}
+
+/** Returns the namespace for a URL that names none: "default", unless the user may see services, or else locks or keys, only in others. */
 export function impliedNamespace() {
-  const scopes = discoverScopes();
-  const listed = (resource('namespaces').value?.namespaces ?? []).map(each => each.namespace);
-  const candidates = ['default', ...scopes.filter(scope => !scope.endsWith('*')), ...listed];
+  const scopes = mayDiscover() ? discoverScopes() : lockAndKeyScopes();
+  const candidates = ['default', ...scopes.filter(scope => !scope.endsWith('*')), ...knownNamespaces()];
   return (isEnforced() && candidates.find(namespace => scopes.some(scope => covers(scope, namespace)))) || 'default';
 }
 

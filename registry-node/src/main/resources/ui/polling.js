@@ -3,7 +3,7 @@ import {get, instancePath, mirrorPath, namespacePath, servicePath} from './api.j
 import {MAX_SERVICES, loadConsumerNames} from './consumer-names.js';
 import {parseDateTime} from './format.js';
 import {loadHistory} from './history.js';
-import {isAdmin, mayDiscover, mayOperate, mayReadHistory, missingPermission} from './permissions.js';
+import {isAdmin, mayDiscover, mayOperate, mayReadHistory, missingPermission, rulesWith} from './permissions.js';
 import {recordAge, votersMissing} from './quorum.js';
 import {NO_ZONE} from './route.js';
 import {PAGE_ROWS, changed, homeOf, resource, state, syncClock} from './state.js';
@@ -60,6 +60,7 @@ export function startPolling() {
   poll('locks', 2_000, ({page}) => page === 'locks' && !missingPermission('LOCK') && lockListPath(page));
   poll('sessions', 2_000, ({page}) => page === 'sessions' && !missingPermission('LOCK') && lockListPath(page));
   poll('keys', 2_000, ({page}) => page === 'keys' && !missingPermission('KV_READ') && lockListPath(page), loadKeys);
+  poll('keyStore', 30_000, ({page}) => ['locks', 'sessions', 'keys'].includes(page) && rulesWith('KV_READ').length > 0 && '/v1/key-store?page_size=1000');
   poll('remotes', 5_000, () => mayDiscover() && '/v1/remotes'); // every page warns of stale mirrors
   poll('mirror', 2_000, ({page, params}) => page === 'mirror' && !missingPermission('DISCOVER', params.service) && mirrorListPath());
   poll('grants', 10_000, ({page}) => page === 'tokens' && isAdmin() && '/v1/grants', loadGrants);
@@ -81,8 +82,8 @@ export function searchPath({page, host}) {
 /** Returns the request path for the current page of "locks", "sessions" or "keys". */
 export function lockListPath(list) {
   const {namespace, params: {after = ''}} = state.route;
-  const prefix = list === 'sessions' ? {} : {prefix: state.filter.text};
-  return `${namespacePath(namespace)}/${list}?${new URLSearchParams({...prefix, page_size: PAGE_ROWS, page_token: after, 'read.consistency': 'local'})}`;
+  const query = {prefix: state.filter.text, ...(list === 'sessions' && {with_holdings: true})};
+  return `${namespacePath(namespace)}/${list}?${new URLSearchParams({...query, page_size: PAGE_ROWS, page_token: after, 'read.consistency': 'local'})}`;
 }
 
 /** Returns the request path for the stored history of all namespaces or of the current service or instance, or false if the page shows none. */

@@ -1,10 +1,10 @@
 // Signs the user in and out, renews the token, and shares it with the other open tabs of this origin.
+import {discardDraft, keepDraft, storeDraft} from './drafts.js';
 import {authorizationUrl, completeAuthorization, logoutUrl, refreshTokens} from './oidc.js';
 import {refresh} from './polling.js';
-import {currentWith} from './route.js';
 import {OIDC} from './settings.js';
-import {changed, resetCaller, state} from './state.js';
-import {credentials, dropIfSignedOut, recordSignOut, storeCredentials} from './token.js';
+import {changed, closeWork, resetCaller, state} from './state.js';
+import {credentials, dropIfSignedOut, recordSignOut, storeCredentials, userId} from './token.js';
 import {watchRoute} from './watch.js';
 
 /** Present in localStorage if the provider probably has a session. Each attempt to use that removes it, so redirects cannot loop. */
@@ -49,13 +49,13 @@ export function signInWithToken(token) {
   adopt(token && {token});
 }
 
-/** Goes to the provider, which returns to the current page and its open dialog. */
+/** Goes to the provider, which returns to the current page. Its open dialog and new token are restored then. */
 export async function signInWithProvider(silent) {
-  const {dialog} = state;
   isLeaving = silent;
   try {
-    const returnTo = dialog ? currentWith({...dialog.values, dialog: dialog.name}) : location.hash;
-    location[silent ? 'replace' : 'assign'](await authorizationUrl(returnTo, silent));
+    const url = await authorizationUrl(location.hash, silent);
+    storeDraft();
+    location[silent ? 'replace' : 'assign'](url);
   } catch (error) {
     isLeaving = false;
     showError(error.message);
@@ -102,7 +102,8 @@ async function keepSignedIn() {
     }
     if (!document.hidden && !state.dialog?.busy) {
       if (isExpired(credentials())) {
-        adopt(null);
+        keepDraft();
+        switchTo(null);
       }
       if (isResuming()) {
         localStorage.removeItem(RESUME_KEY);
@@ -113,12 +114,12 @@ async function keepSignedIn() {
 }
 
 /** Keeps the first ID token, by which the other tabs recognize the sign-in. A failure is retried until the token expires. */
-async function renew({user, idToken}) {
+async function renew({subject, idToken}) {
   const tokens = await refreshTokens(refreshToken).catch(() => null);
   if (tokens === null) {
     retryAt = Date.now() + RETRY_MILLIS;
   } else if (credentials()?.idToken === idToken) { // the user may have signed out in the meantime
-    keep({...tokens, user, idToken});
+    keep({...tokens, subject, idToken});
     refresh();
   }
 }
@@ -129,8 +130,19 @@ function keep({refreshToken: rotated, ...next}) {
   tabs.postMessage({next});
 }
 
-/** Reloads all data with other credentials. The page itself is not reloaded, because the node that served it may be down. */
+/** Follows a sign-in, or a sign-out if `next` is null. */
 function adopt(next) {
+  if (next === null) {
+    discardDraft();
+  }
+  switchTo(next);
+}
+
+/** Reloads all data with other credentials. The page itself is not reloaded, because the node that served it may be down. */
+function switchTo(next) {
+  if (userId() !== null && userId() !== userId(next)) {
+    closeWork();
+  }
   refreshToken = null;
   storeCredentials(next);
   resetCaller();

@@ -35,7 +35,7 @@ export const state = {
   clock: {millis: 0, receivedAt: 0, running: false},
   /** The revision of the last write from this page. */
   writtenRevision: 0,
-  /** A token that was just created, as {name, text}. It is displayed once and never stored. */
+  /** A token that was just created, as {name, text, revision}. It is displayed once. `revision` is null if the outcome is unknown. */
   newToken: null,
   filter: filterOf({}),
   /** The sort order of each table, as {column, by, descending}. */
@@ -98,15 +98,20 @@ export function homeOf(namespace) {
 
 /** Clears the state that belongs to the previous page, and applies the filter in the URL of the current one. */
 export function resetPage(keepResources) {
-  Object.assign(state, {filter: filterOf(state.route.params), rows: PAGE_ROWS, dialog: null, signIn: null, newToken: null, history: null, toast: ''});
-  const {namespaces, remotes: remoteClusters} = state.resources;
+  Object.assign(state, {filter: filterOf(state.route.params), rows: PAGE_ROWS, signIn: null, history: null, toast: ''});
+  const {namespaces, keyStore, remotes: remoteClusters} = state.resources;
   // The history depends on the filter.
-  state.resources = keepResources ? {...state.resources, changeHistory: undefined} : {namespaces, remotes: remoteClusters};
+  state.resources = keepResources ? {...state.resources, changeHistory: undefined} : {namespaces, keyStore, remotes: remoteClusters};
+}
+
+/** Closes the dialog and the display of a new token. */
+export function closeWork() {
+  Object.assign(state, {dialog: null, newToken: null});
 }
 
 /** Clears all data that was loaded with the previous token. The members are kept, because failover needs their addresses. */
 export function resetCaller() {
-  Object.assign(state, {caller: undefined, authError: null, signIn: null, catalog: null, history: null, resources: {}, newToken: null});
+  Object.assign(state, {caller: undefined, authError: null, signIn: null, catalog: null, history: null, resources: {}});
   Object.assign(state, {membersError: '', historyError: '', toast: '', owner: '', leases: {service: '', byId: new Map(), error: ''}});
   state.connection = {...state.connection, phase: 'connecting', error: ''};
 }

@@ -11,14 +11,14 @@ export function token() {
   return credentials()?.token ?? null;
 }
 
-/** Returns {token} or null. After a sign-in with the identity provider, it also has `user`, `idToken`, `renewAt` and `expiresAt`. */
+/** Returns {token} or null. After a sign-in with the identity provider, it also has `subject`, `idToken`, `renewAt` and `expiresAt`. */
 export function credentials() {
   return JSON.parse(sessionStorage.getItem(KEY));
 }
 
-/** Returns a value that changes if the user signs in or out, but not if the token is renewed. */
-export function signInId() {
-  return credentials()?.idToken ?? token();
+/** Identifies the user of credentials, also across renewals and sign-ins at the identity provider. Returns null for none. */
+export function userId(of = credentials()) {
+  return of?.subject ?? of?.token ?? null;
 }
 
 /** Stores credentials, or removes them if `next` is null. */
@@ -33,6 +33,11 @@ export function storeCredentials(next) {
 /** Records a sign-out for the tabs that cannot receive a message now, such as closed ones that are restored later. */
 export function recordSignOut() {
   localStorage.setItem(SIGNED_OUT_KEY, String(Date.now()));
+}
+
+/** Returns true if the user has signed out at this origin within the last minute, and not in again. */
+export function hasJustSignedOut() {
+  return token() === null && Date.now() - Number(localStorage.getItem(SIGNED_OUT_KEY)) < 60_000;
 }
 
 export function dropIfSignedOut() {

@@ -1,6 +1,6 @@
 // Sends a write with a request id, and repeats it if its response is lost. The node applies it once, and returns the first result again.
-import {write} from './api.js';
-import {signInId} from './token.js';
+import {ApiError, write} from './api.js';
+import {userId} from './token.js';
 
 /** The pauses before the retries that need no decision of the user. */
 const RETRY_MILLIS = [250, 1_000];
@@ -9,11 +9,13 @@ const RESULT_MILLIS = 600_000;
 
 /**
  * Returns the response to a write. While the outcome stays unknown, `shouldRetry(error)` decides whether to go on, and the error has
- * `indeterminate` set. A write is never repeated in the name of another user.
+ * `indeterminate` set. Nothing is sent once `user` is no longer signed in.
  */
-export async function writeOnce(method, path, body, shouldRetry) {
+export async function writeOnce(method, path, body, user, shouldRetry) {
+  if (userId() !== user) {
+    throw new ApiError('You are no longer signed in.');
+  }
   const attempt = withRequestId(method, path, body);
-  const sender = signInId();
   const sentAt = Date.now();
   for (let retries = 0; ; retries++) {
     try {
@@ -22,7 +24,7 @@ export async function writeOnce(method, path, body, shouldRetry) {
       const isOpen = mayHaveBeenApplied(error) || (retries > 0 && !isResult(error));
       error.indeterminate = isOpen || Date.now() - sentAt > RESULT_MILLIS;
       const retry = isOpen && await (retries < RETRY_MILLIS.length ? pause(RETRY_MILLIS[retries]) : shouldRetry(error));
-      if (!retry || signInId() !== sender) {
+      if (!retry || userId() !== user) {
         throw error;
       }
     }

@@ -1,11 +1,12 @@
 // The sign-in form, and the notices that explain missing permissions.
+import {ORIGIN} from '../api.js';
 import {el} from '../dom.js';
 import {allowedServices, callerName, discoverScopes, impliedNamespace, isEnforced, mayDiscover, missingPermission, rulesWith} from '../permissions.js';
 import {to} from '../route.js';
 import {OIDC} from '../settings.js';
 import {isResuming, signInWithProvider, signInWithToken, signOut} from '../sign-in.js';
-import {changed, hasLoaded, state} from '../state.js';
-import {MAX_TOKEN_LENGTH, credentials, parseToken, token} from '../token.js';
+import {changed, hasLoaded, originOf, state} from '../state.js';
+import {MAX_TOKEN_LENGTH, credentials, hasJustSignedOut, parseToken, token} from '../token.js';
 import {field} from './components.js';
 
 /** Returns true if the sign-in form replaces the page. */
@@ -51,7 +52,7 @@ function withClaimHint(error) {
 
 function tokenFields() {
   return el.div({class: 'stack'},
-      el.p({class: 'dim'}, 'Enter an access token. Your open tabs share it until you close them or sign out.'),
+      el.p({class: 'dim'}, 'Enter an access token. Your open tabs at this address share it until you close them or sign out.'),
       field('Token', el.input({name: 'token', type: 'password', placeholder: 'reg_…', autocomplete: 'off', ref: focus})),
       field('Or load it from a file', el.input({type: 'file', onChange: readFile})),
       el.button({type: 'submit', class: OIDC === null ? 'primary' : ''}, 'Sign in'));
@@ -101,10 +102,18 @@ export function signInButton() {
 /** Returns the user's name and the sign-in or sign-out button, or null if the cluster has no use for a sign-in. */
 export function userMenu() {
   if (token() !== null) {
-    return el.p({class: 'caller'}, state.caller ? el.span({class: 'mono', title: state.caller.names.join(', ')}, credentials().user ?? callerName()) : null,
-        el.button({type: 'button', onClick: signOut}, state.authError === null || lacksGrant() || credentials().user ? 'Sign out' : 'Clear token'));
+    return el.p({class: 'caller'}, state.caller ? el.span({class: 'mono', title: state.caller.names.join(', ')}, callerName()) : null,
+        el.button({type: 'button', onClick: signOut}, state.authError === null || lacksGrant() || credentials().subject ? 'Sign out' : 'Clear token'));
   }
   return (isEnforced() || OIDC !== null) && !isSigningIn() ? el.p({class: 'caller'}, el.span({class: 'mono'}, callerName()), signInButton()) : null;
+}
+
+/** Returns a notice after a sign-out, which cannot reach the tabs of other nodes because browsers isolate origins. Otherwise returns null. */
+export function signedOutNotice() {
+  const others = state.members?.members.filter(each => each.http_address !== '' && originOf(each) !== ORIGIN);
+  return hasJustSignedOut() && others?.length !== 0 ? el.p({class: 'notice info signed-out'},
+      `You are signed out at ${location.host}. If you also signed in at the address of another node, sign out there too`,
+      others?.map((each, i) => [i === 0 ? ': ' : ', ', el.a({href: `${originOf(each)}/ui/`, rel: 'noreferrer'}, each.node_id)]), '.') : null;
 }
 
 /** Returns a notice if the user lacks a permission on a service or in the current namespace, and otherwise null. */
@@ -113,9 +122,9 @@ export function deniedNotice(verb, service) {
   return missing === '' ? null : el.p({class: 'notice info denied'}, `Access denied: ${missing}.`);
 }
 
-/** Says what to do if the user may not discover any service in the current namespace. Otherwise returns null. */
+/** Says what to do if the user may not discover any service in the current namespace, and the page needs that. Otherwise returns null. */
 export function namespaceAdvice() {
-  if (missingPermission('DISCOVER') === '') {
+  if (missingPermission('DISCOVER') === '' || ['locks', 'sessions', 'keys', 'tokens'].includes(state.route.page)) {
     return null;
   }
   const advice = (...text) => el.p({class: 'notice info'}, ...text);

@@ -2,7 +2,7 @@
 import {wallTimeOf} from '../clock.js';
 import {el} from '../dom.js';
 import {dateTime, duration, isWebAddress, number, plural, reason, status, withOffset, withoutOffset} from '../format.js';
-import {isEnforced} from '../permissions.js';
+import {isEnforced, knownNamespaces} from '../permissions.js';
 import {currentWith, paramsWith, to, toTab} from '../route.js';
 import {PAGE_ROWS, changed, originOf, registryNow, remotes, resource, state, wallNow} from '../state.js';
 
@@ -311,9 +311,8 @@ export function matches(filter, ...texts) {
 /** Returns the namespace selector. A local namespace without instances is not listed, but can be opened by its URL. */
 export function namespaceField() {
   const {page, namespace} = state.route;
-  const known = (resource('namespaces').value?.namespaces ?? []).map(each => each.namespace);
   const homes = new Map(remotes().flatMap(({remote}) => remote.home_namespaces.map(each => [each, remote.name])));
-  const all = [...new Set([...known, ...homes.keys(), 'default', namespace])].sort();
+  const all = [...new Set([...knownNamespaces(), ...homes.keys(), 'default', namespace])].sort();
   return field('Namespace', el.select({
     value: namespace,
     onChange: event => {

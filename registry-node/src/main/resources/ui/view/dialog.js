@@ -6,32 +6,35 @@ import {findBlankCriterion} from '../groups.js';
 import {refresh} from '../polling.js';
 import {currentWith} from '../route.js';
 import {changed, originOf, state} from '../state.js';
+import {userId} from '../token.js';
 import {writeOnce} from '../write.js';
 import {conflictView} from './conflict.js';
 import {effectView, isEffectAccepted, needsConfirmation, updateEffect} from './effect.js';
 import {inWords} from './form-errors.js';
 import {HOLD_FORMS} from './hold-forms.js';
-import {LOCK_FORMS} from './lock-forms.js';
+import {KEY_FORMS} from './key-forms.js';
 import {OVERRIDE_FORMS} from './override-forms.js';
+import {SESSION_FORMS} from './session-forms.js';
 import {TOKEN_FORMS} from './token-forms.js';
 import {WEIGHT_FORMS} from './weight-forms.js';
 
 /**
  * The forms by name. A form has the texts `title`, `text` and `action`, and the functions `subject`, `fields` (optional) and
- * `success`, which receive its values. All values are strings, so that they fit into a URL. A form that does not change the catalog also
+ * `success`, which receive its values. A link to the form carries the values that are not objects. A form that does not change the catalog also
  * has the function `revision`, which returns the revision to report from the response, or null.
  *
  * `save(write, values)` sends the change with `write(method, path, body)`, which adds a request id and resolves a lost response. The change
  * must be conditional on what the form has shown. If the node rejects it, `findConflict(values, error)` returns the conflict (see
  * conflict.js), or null if the error has another cause. The optional `inputOf` helps to explain an invalid field (see form-errors.js).
  *
+ * The optional `load` reads further values from the node when the form is first shown. The fields appear once it has succeeded.
  * The optional `onInput` receives the values and the name of the field that has changed, and may adjust the other values.
  *
  * A form that moves traffic has a `dryRun`: its `request` converts the values, or returns null while they are incomplete, and its `send`
  * returns the effect (see effect.js). A third argument gives `save` the preview: its `effect`, and whether the user has `confirmed` an outage.
  * The optional `remedy` may offer a way around the outage.
  */
-const FORMS = {...OVERRIDE_FORMS, ...HOLD_FORMS, ...WEIGHT_FORMS, ...TOKEN_FORMS, ...LOCK_FORMS};
+export const FORMS = {...OVERRIDE_FORMS, ...HOLD_FORMS, ...WEIGHT_FORMS, ...TOKEN_FORMS, ...SESSION_FORMS, ...KEY_FORMS};
 
 const TOAST_MILLIS = 8_000;
 
@@ -41,7 +44,8 @@ let shownId = 0;
 let undecided = null;
 
 export function openDialog(name, values) {
-  state.dialog = {name, form: FORMS[name], values, id: ++lastId, edition: 0, error: null, conflict: null, unresolved: null, busy: false};
+  state.dialog = {name, form: FORMS[name], values, id: ++lastId, edition: 0, error: null, conflict: null, unresolved: null, busy: false,
+    loading: null, loaded: !FORMS[name].load};
   state.toast = '';
   changed();
 }
@@ -88,13 +92,15 @@ function formView(dialog) {
   const error = unresolved?.error ?? dialog.error;
   updateEffect(dialog);
   const subject = form.subject(values);
-  const fields = form.fields?.(values);
+  dialog.loading ??= form.load && load(dialog);
+  const fields = dialog.loaded ? form.fields?.(values) : !error && el.p({class: 'dim'}, 'Loading…');
   return el.form({
     key: dialog.id,
     onInput: event => {
       Object.assign(values, readForm(event.currentTarget));
       form.onInput?.(values, event.target.name);
       dialog.error = null;
+      dialog.conflict = dialog.conflict?.inputs?.includes(event.target.name) ? null : dialog.conflict;
       changed();
     },
     onSubmit: event => {
@@ -123,8 +129,18 @@ function formView(dialog) {
           unresolved ? 'Retry' : busy ? 'Saving…' : form.action)));
 }
 
+async function load(dialog) {
+  try {
+    Object.assign(dialog.values, await dialog.form.load(dialog.values));
+    dialog.loaded = true;
+  } catch (error) {
+    dialog.error = error;
+  }
+  changed();
+}
+
 function maySubmit(dialog) {
-  return !dialog.busy && dialog.conflict === null && !needsConfirmation(dialog);
+  return dialog.loaded && !dialog.busy && dialog.conflict === null && !needsConfirmation(dialog);
 }
 
 function errorText({form, unresolved}, error) {
@@ -149,8 +165,9 @@ function unavailableNotice(dialog) {
 
 function linkToOtherNode({name, values}) {
   const other = (state.members?.members ?? []).find(each => each.status?.ready && each.http_address !== '' && originOf(each) !== ORIGIN);
+  const texts = Object.fromEntries(Object.entries(values).filter(([, value]) => typeof value !== 'object'));
   return other
-      ? [' ', el.a({href: `${originOf(other)}/ui/${currentWith({...values, dialog: name})}`, rel: 'noreferrer'}, `Continue on ${other.node_id}`), '.']
+      ? [' ', el.a({href: `${originOf(other)}/ui/${currentWith({...texts, dialog: name})}`, rel: 'noreferrer'}, `Continue on ${other.node_id}`), '.']
       : ' No other node is ready.';
 }
 
@@ -170,8 +187,11 @@ export function syncDialog(mayShow) {
   }
 }
 
+/** Sends the change. Its result is shown only to the user who submitted it. */
 async function submit(dialog) {
   const values = {...dialog.values};
+  const user = userId();
+  const mayShowResult = () => userId() === user || state.dialog === dialog;
   Object.assign(dialog, {error: null, busy: true});
   changed();
   try {
@@ -179,20 +199,29 @@ async function submit(dialog) {
     if (!await isEffectAccepted(dialog) || state.dialog !== dialog) {
       throw new ApiError('Nothing was changed. Review the current effect first.');
     }
-    const write = (method, path, body) => writeOnce(method, path, body, error => askToRetry(dialog, error));
+    const write = (method, path, body) => writeOnce(method, path, body, user, error => askToRetry(dialog, error));
     const {form, preview} = dialog;
     const response = await (form.save ? form.save(write, values, preview) : form.submit(values, preview.confirmed));
-    state.writtenRevision = Number(response.header.revision);
-    const revision = dialog.form.revision ? dialog.form.revision(response) : response.header.revision;
-    showBriefly(`${dialog.form.success(values, response)}${revision === null ? '' : ` (revision ${revision})`}.`);
-    if (state.dialog === dialog) {
-      state.dialog = null;
+    if (mayShowResult()) {
+      showSuccess(dialog, values, response);
     }
-    refresh();
   } catch (error) {
-    await showFailure(dialog, values, error instanceof ApiError ? error : new ApiError(String(error)));
+    if (mayShowResult()) {
+      await showFailure(dialog, values, error instanceof ApiError ? error : new ApiError(String(error)));
+    }
   }
   changed();
+}
+
+function showSuccess(dialog, values, response) {
+  const {form} = dialog;
+  state.writtenRevision = Number(response.header.revision);
+  const revision = form.revision ? form.revision(response) : response.header.revision;
+  showBriefly(`${form.success(values, response)}${revision === null ? '' : ` (revision ${revision})`}.`);
+  if (state.dialog === dialog) {
+    state.dialog = null;
+  }
+  refresh();
 }
 
 /** Returns whether the user wants to repeat a write whose outcome is unknown. */

@@ -2,20 +2,25 @@
 import {el} from '../dom.js';
 import {duration, number, plural} from '../format.js';
 import {isOwnedByApplySet} from '../ownership.js';
-import {missingPermission} from '../permissions.js';
+import {lockAndKeyScopes, missingPermission} from '../permissions.js';
 import {lockListPath} from '../polling.js';
+import {toWith} from '../route.js';
 import {resource, state} from '../state.js';
 import {toEditable} from '../values.js';
 import {deniedNotice, partialNote} from './access.js';
-import {badge, dash, empty, field, namespaceField, pageLinks, setFilter, table, tabs, withResource} from './components.js';
+import {actionButton, age, badge, dash, empty, field, namespaceField, pageLinks, setFilter, table, tabs, withResource} from './components.js';
 import {openDialog} from './dialog.js';
+import {exactText} from './exact-text.js';
+import {basisOf} from './key-forms.js';
+import {openerOf} from './session-forms.js';
 
 /** The tabs by page name, each with the permission that lists its items. */
 const TABS = {
   locks: {
     title: 'Locks',
     verb: 'LOCK',
-    columns: [{text: 'Lock', class: 'clip'}, 'Holder', {text: 'Value', class: 'clip'}, {text: 'Fencing token', class: 'right'}, {text: 'Waiters', class: 'right'}, ''],
+    columns: [{text: 'Lock', class: 'clip'}, 'Holder', 'Acquired', {text: 'Value', class: 'clip'}, {text: 'Fencing token', class: 'right'},
+      {text: 'Waiters', class: 'right'}, ''],
     items: ({locks}) => locks,
     row: lockRow,
     none: 'No lock is held in this namespace.',
@@ -23,7 +28,7 @@ const TABS = {
   sessions: {
     title: 'Sessions',
     verb: 'LOCK',
-    columns: ['Session', {text: 'Name', class: 'clip wide'}, 'TTL', ''],
+    columns: ['Session', {text: 'Name', class: 'clip'}, 'Opened by', 'Opened', 'TTL', {text: 'Locks and keys', class: 'clip'}, ''],
     items: ({sessions}) => sessions,
     row: sessionRow,
     none: 'No session is open in this namespace.',
@@ -51,13 +56,21 @@ export function locksPage() {
           page === 'keys' && !unavailable && !readOnly
               ? el.button({type: 'button', class: 'end primary', onClick: () => openDialog('createKey', {namespace, key: state.filter.text})}, 'Create key…')
               : null),
-      el.div({class: 'tools'}, namespaceField(), page === 'sessions' || unavailable ? null : prefixField()),
+      el.div({class: 'tools'}, namespaceField(), unavailable ? null : prefixField()),
       unavailable ?? [
         el.div({'aria-busy': String(resource(page).path !== null && resource(page).path !== lockListPath(page))},
             withResource(page, page, response => list(tab, response))),
         partialNote(tab.verb),
         readOnly ? el.p({class: 'dim note'}, `Read-only: ${readOnly}.`) : null,
-      ]);
+      ],
+      unlistedNamespacesNote());
+}
+
+/** Only a user who may discover services gets a list of the namespaces that have locks. */
+function unlistedNamespacesNote() {
+  const {page} = state.route;
+  return page !== 'keys' && lockAndKeyScopes().some(scope => scope.endsWith('*') && missingPermission('DISCOVER', '*', scope))
+      && el.p({class: 'dim note'}, `The list may lack namespaces whose services you may not see. To open one, end the URL with #/${page}/NAMESPACE.`);
 }
 
 function disabledNotice() {
@@ -70,7 +83,7 @@ function prefixField() {
   return field('Prefix', el.input({
     type: 'search',
     value: state.filter.text,
-    placeholder: state.route.page === 'keys' ? 'Start of the key, such as config/' : 'Start of the lock name',
+    placeholder: state.route.page === 'keys' ? 'Start of the key, such as config/' : 'Start of the name',
     maxlength: 512,
     spellcheck: false,
     autocomplete: 'off',
@@ -83,7 +96,7 @@ function prefixParams() {
 }
 
 function list({title, columns, items, row, none}, response) {
-  const rows = items(response).map(row);
+  const rows = items(response).map(item => row(item, response));
   const {after} = state.route.params;
   return [
     rows.length > 0 ? table(columns, rows, {label: title})
@@ -93,35 +106,54 @@ function list({title, columns, items, row, none}, response) {
 }
 
 function nameCell(name) {
-  return el.th({scope: 'row', class: 'clip', title: name}, el.span({class: 'mono'}, name));
+  return el.th({scope: 'row', class: 'clip', title: name}, exactText(name));
 }
 
-function closeSessionCell(id, about, label) {
-  const values = {namespace: state.route.namespace, id, about};
-  return el.td({class: 'right actions'}, el.button({type: 'button', 'aria-label': label, onClick: () => openDialog('closeSession', values)}, 'Close session…'));
+function ageCell(unixMillis) {
+  return el.td({class: 'number'}, Number(unixMillis) ? age(unixMillis) : dash());
 }
 
-function lockRow({name, session_id: session, value, token, waiters}) {
+function closeSessionCell(values, options) {
+  return el.td({class: 'right actions'}, actionButton('Close session…', options, () => openDialog('closeSession', {namespace: state.route.namespace, ...values})));
+}
+
+/** The response omits the sessions on whose names the user lacks LOCK. During an upgrade, it may come from a node that lists none. */
+function lockRow({name, session_id: id, acquired_at_unix_millis: acquiredAt, value, token, waiters}, {sessions}) {
+  const session = sessions?.find(each => each.id === id);
+  const denied = session || !sessions ? '' : 'You lack LOCK on the name of this session';
   return el.tr({key: name},
       nameCell(name),
-      el.td({class: 'number'}, `session ${session}`),
+      el.td({class: 'wrap'},
+          session ? el.div(null, el.a({href: toWith({q: session.name}, 'sessions', state.route.namespace)}, exactText(session.name))) : null,
+          el.div(null, session ? openerOf(session) : denied),
+          el.div({class: 'dim'}, `session ${id}`)),
+      ageCell(acquiredAt),
       el.td({class: 'clip', title: value}, value || dash()),
       el.td({class: 'number right'}, token),
       el.td({class: 'number right'}, number(waiters)),
-      closeSessionCell(session, `holder of ${name}`, `Close session of the holder of ${name}`));
+      closeSessionCell({id, lock: name}, {label: `Close session of the holder of ${name}`, denied}));
 }
 
-function sessionRow({id, name, ttl_millis: ttl}) {
+function sessionRow(session) {
+  const {id, name, opened_at_unix_millis: openedAt, ttl_millis: ttl, holdings} = session;
   return el.tr({key: id},
       el.th({scope: 'row', class: 'number'}, id),
-      el.td({class: 'clip wide', title: name}, name ? el.span({class: 'mono'}, name) : dash()),
+      el.td({class: 'clip', title: name}, name ? exactText(name) : dash()),
+      el.td({class: 'wrap'}, openerOf(session) || dash()),
+      ageCell(openedAt),
       el.td({class: 'number'}, ttl === '0' ? el.span({class: 'dim'}, 'no TTL') : duration(Number(ttl))),
-      closeSessionCell(id, name || 'unnamed', `Close session ${id}`));
+      el.td({class: 'clip'}, holdingsView(holdings)),
+      closeSessionCell({id}, {label: `Close session ${id}`}));
+}
+
+function holdingsView({locks, awaited_locks: awaited, keys, omitted}) {
+  const lines = [['holds', locks], ['waits for', awaited], ['key', keys]].flatMap(([verb, names]) => names.map(name => el.div(null, `${verb} `, exactText(name))));
+  return omitted > 0 ? [lines, el.div({class: 'dim'}, `${number(omitted)} not listed`)] : lines.length > 0 ? lines : dash();
 }
 
 function keyRow(entry) {
-  const {key, size, flags, modified_revision: revision, session_id: session} = entry;
-  const values = {namespace: state.route.namespace, key, revision, session, flags};
+  const {key, size, modified_revision: revision, session_id: session} = entry;
+  const values = {namespace: state.route.namespace, key, ...basisOf(entry)};
   const missing = missingPermission('KV_WRITE', key);
   const button = (text, onClick) => el.button({type: 'button', 'aria-label': `${text} ${key}`, disabled: missing !== '', title: missing, onClick}, `${text}…`);
   return el.tr({key},

@@ -1,17 +1,19 @@
 // The tokens page, on which administrators list, create and revoke tokens. It also lists the grants of certificates and JWTs.
 import {el} from '../dom.js';
-import {duration, enumName} from '../format.js';
 import {callerName, isAdmin, isEnforced} from '../permissions.js';
-import {changed, registryNow, state} from '../state.js';
+import {changed, resource, state} from '../state.js';
 import {signInButton} from './access.js';
 import {dash, empty, filterField, matches, moreButton, sorted, table, visibleRows, withResource} from './components.js';
 import {openDialog} from './dialog.js';
+import {expiryView, lastUse, lastUseView, ruleText, rulesView, secretsView} from './grant-parts.js';
 
 const COLUMNS = [
   {text: 'Identity', class: 'clip', by: grant => grant.who},
   'Permissions',
-  {text: 'Description', class: 'clip', by: grant => grant.note},
+  {text: 'Description', by: grant => grant.note},
   {text: 'Expires', by: grant => Number(grant.expires_at_millis) || undefined},
+  {text: 'Last used', by: ({secrets}) => (secrets?.length > 0 ? lastUse(secrets) : undefined)},
+  'Secret',
   '',
 ];
 
@@ -21,7 +23,7 @@ export function tokensPage() {
           isAdmin() ? el.button({type: 'button', class: 'end primary', onClick: () => openDialog('createToken', {})}, 'Create token…') : null),
       isAdmin() ? [
         isEnforced() ? null : el.p({class: 'notice info'}, 'Access control is not enforced, so these permissions do not restrict any client yet.'),
-        state.newToken ? newToken(state.newToken) : null,
+        state.newToken && !isRevoked(state.newToken) ? newToken(state.newToken) : null,
         el.div({class: 'tools'}, filterField('text', 'Filter', 'Identity, service or description')),
         withResource('grants', 'tokens', list),
         el.p({class: 'dim note'}, 'Operator tokens are defined in the auth.operators file of each node, and are not listed here.'),
@@ -30,7 +32,12 @@ export function tokensPage() {
           signInButton()));
 }
 
-function newToken({name, text}) {
+function isRevoked({name, revision}) {
+  const listed = resource('grants').value;
+  return revision !== null && listed?.revision >= revision && !listed.grants.some(each => each.who === `token:${name}`);
+}
+
+function newToken({name, text, revision}) {
   const copy = ({target}) => {
     target.closest('.new-token').querySelector('input').select();
     // Browsers provide navigator.clipboard only over HTTPS and on localhost.
@@ -42,7 +49,8 @@ function newToken({name, text}) {
     changed();
   };
   return el.div({class: 'notice accent new-token'},
-      el.p(null, el.b(null, `Copy the token ${name} now. `), 'It cannot be shown again.'),
+      el.p(null, el.b(null, `Copy the token ${name} now. `), 'It cannot be shown again.',
+          revision === null && ' The node did not confirm its creation. It is valid only if it appears in the list below.'),
       el.p({class: 'buttons'},
           el.input({class: 'mono', readonly: true, value: text, 'aria-label': 'New token', onFocus: ({target}) => target.select()}),
           el.button({type: 'button', onClick: copy}, 'Copy'),
@@ -56,17 +64,15 @@ function list({grants}) {
       : [table(COLUMNS, visibleRows(sorted('Tokens', COLUMNS, shown), row), {label: 'Tokens'}), moreButton(shown.length, 'tokens')];
 }
 
-function ruleText({verbs, namespace, service}) {
-  return `${verbs.map(verb => enumName(verb, 'VERB_')).join(', ')} on ${namespace || 'default'}/${service}`;
-}
-
-function row({who, rules, note, expires_at_millis: expires}) {
-  const remaining = Number(expires) - registryNow();
+/** During an upgrade, the page may be connected to a node that reports no secrets. */
+function row(grant) {
+  const {who, note, secrets = []} = grant;
   return el.tr({key: who},
       el.th({scope: 'row', class: 'clip', title: who}, el.span({class: 'mono'}, who)),
-      el.td({class: 'wrap'}, rules.length === 0 ? el.span({class: 'dim'}, 'status and metrics only') : rules.map(rule => el.div(null, ruleText(rule)))),
-      el.td({class: 'clip', title: note}, note || dash()),
-      el.td({class: 'number'}, expires === '0' ? el.span({class: 'dim'}, 'never')
-          : remaining > 0 ? `in ${duration(remaining)}` : el.span({class: 'bad-text'}, 'expired')),
+      el.td({class: 'wrap'}, rulesView(grant)),
+      el.td({class: 'wrap'}, note || dash()),
+      el.td({class: 'number'}, expiryView(grant)),
+      el.td({class: 'number'}, lastUseView(secrets)),
+      el.td({class: 'wrap'}, secretsView(secrets)),
       el.td({class: 'right actions'}, el.button({type: 'button', 'aria-label': `Revoke ${who}`, onClick: () => openDialog('revoke', {who})}, 'Revoke…')));
 }

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -76,11 +77,17 @@ class LocksAndKeysInABrowser {
         acquire(waiter, "10.0.0.8:8080");
 
         Page page = open("locks", OPERATOR);
-        assertThat(row(page, "jobs/leader").locator("td"))
-                .hasText(new String[] {"session " + holder, MARKUP, token, "1", "Close session…"});
+        Locator cells = row(page, "jobs/leader").locator("td");
+        assertThat(cells).containsText(new String[] {
+            "jobs/aoperator:root from 127.0.0.1session " + holder, MARKUP, token, "1", "Close session…"
+        });
+        assertThat(cells.nth(1)).hasText(Pattern.compile("just now|.* ago"));
         assertNoMarkup(page);
         Chromium.saveScreenshots(page, "locks");
         page.getByRole(AriaRole.LINK, named("Sessions")).click();
+        assertThat(row(page, "jobs/b")).containsText("waits for jobs/leader");
+        page.getByLabel("Prefix").fill("jobs/a");
+        assertThat(page.locator("tbody th")).hasText(new String[] {holder});
         row(page, "jobs/a").getByRole(AriaRole.BUTTON).click();
         click(page, "Cancel");
         Chromium.saveScreenshots(page, "sessions");
@@ -97,7 +104,112 @@ class LocksAndKeysInABrowser {
                 .isFalse();
         http.ok("DELETE", "n1", API + "/sessions/" + holder + "?request_id.client_id=jobs/a&request_id.sequence=2", "");
         page.getByRole(AriaRole.LINK, named("Locks")).click();
-        assertThat(row(page, "jobs/leader")).containsText("session " + waiter + "10.0.0.8:8080");
+        assertThat(row(page, "jobs/leader")).containsText(Pattern.compile("session " + waiter + ".*10.0.0.8:8080"));
+    }
+
+    @Test
+    void closingASessionNamesItsLocksAndKeysAndNoticesThatALockHasMovedOn() throws Exception {
+        String session = openSession("reach/host-7");
+        for (String lock : List.of("reach/nightly", "reach/billing")) {
+            acquireFree(lock, session);
+        }
+        put("reach/workers/7", "", ", \"session_id\": " + session);
+        Page page = open("locks?q=reach/", OPERATOR);
+        click(page, "Close session of the holder of reach/nightly");
+        Locator dialog = page.getByRole(AriaRole.DIALOG);
+        assertThat(dialog).containsText("Namereach/host-7");
+        assertThat(dialog).containsText("Holdsreach/billingreach/nightlyKeysreach/workers/7");
+        Chromium.saveScreenshots(page, "close-session");
+
+        http.ok("POST", "n1", API + "/locks/release", """
+                {"name": "reach/nightly", "session_id": %s, "request_id": {"client_id": "reach/host-7", "sequence": 2}}""".formatted(session));
+        acquireFree("reach/other", session);
+        click(page, "Close session");
+
+        assertThat(dialog.locator(".conflict tbody tr").first().locator("td"))
+                .hasText(new String[] {"reach/billingreach/nightly", "reach/billingreach/other"});
+        assertThat(page.locator("main tbody th")).hasText(new String[] {"reach/billing", "reach/other"});
+        click(page, "Continue from the current state");
+        assertThat(dialog).containsText("This session no longer holds reach/nightly");
+    }
+
+    @Test
+    void aTokenForLocksAndKeysFindsItsNamespacesAndSeesOnlyWhatItMayUse() throws Exception {
+        http.ok("POST", "n1", "/v1/grants", """
+                {"who": "token:batch", "token_hash": "%s", "rules": [{"verbs": ["lock"], "namespace": "batch", "service": "jobs/*"},
+                                                                     {"verbs": ["kv_read"], "namespace": "stag*", "service": "*"}]}""".formatted(AuthFixtures.hash("batch")));
+        http.ok("PUT", "n1", "/v1/namespaces/staging/keys/value", "{\"key\": \"a\"}");
+        for (String name : List.of("jobs/own", "foreign")) {
+            String session = http.ok(
+                            "POST",
+                            "n1",
+                            "/v1/namespaces/batch/sessions",
+                            "{\"name\": \"%s\", \"ttl_millis\": 3600000}".formatted(name))
+                    .at("/session/id")
+                    .asText();
+            http.ok(
+                    "POST",
+                    "n1",
+                    "/v1/namespaces/batch/locks/acquire",
+                    "{\"name\": \"jobs/of-%s\", \"session_id\": %s}".formatted(name, session));
+            http.ok(
+                    "PUT",
+                    "n1",
+                    "/v1/namespaces/batch/keys/value",
+                    "{\"key\": \"secret/%s\", \"session_id\": %s}".formatted(name, session));
+        }
+
+        Page page = open("locks", AuthFixtures.token("batch"));
+
+        assertThat(page.getByLabel("Close session of the holder of jobs/of-foreign"))
+                .isDisabled();
+        assertThat(page.locator(".tools option")).hasText(new String[] {"batch", "default", "staging"});
+        assertThat(page.locator("main")).not().containsText("DISCOVER");
+        click(page, "Close session of the holder of jobs/of-jobs/own");
+        assertThat(page.getByRole(AriaRole.DIALOG)).containsText("1 further name");
+        assertThat(page.getByRole(AriaRole.DIALOG)).not().containsText("secret/");
+    }
+
+    @Test
+    void marksSpacesThatWouldMakeTwoKeysLookAlike() throws Exception {
+        put("cart/limit", "", "");
+        Page page = open("keys?q=cart/", OPERATOR);
+        click(page, "Create key…");
+        page.getByLabel("Key in namespace default").fill("cart/limit ");
+        assertThat(page.getByRole(AriaRole.DIALOG)).containsText("cart/limit␣ has spaces");
+        click(page, "Create key");
+
+        assertThat(page.locator("main tbody th")).hasText(new String[] {"cart/limit", "cart/limit␣"});
+    }
+
+    @Test
+    void theTokensPageExplainsAnInvalidFieldAndShowsUseAndRotation() throws Exception {
+        Page page = open("tokens", OPERATOR);
+        click(page, "Create token…");
+        assertThat(page.getByText("Read and watch matching keys")).isVisible();
+        page.getByLabel("Name", exactly()).fill("rotated");
+        page.getByLabel("KV_READ").check();
+        page.getByLabel("Service, lock or key").fill("a*b");
+        page.getByLabel("Namespace").fill("two words");
+        click(page, "Create token");
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("Rule 1: Namespace cannot be “two words”. Expected: ");
+        Chromium.saveScreenshots(page, "invalid-field");
+        page.getByLabel("Namespace").fill("default");
+        page.getByLabel("Service, lock or key").fill("a*");
+        click(page, "Create token");
+        Locator lastUse = row(page, "token:rotated").locator("[data-label='Last used']");
+        assertThat(lastUse).hasText("never");
+
+        http.withToken(page.getByLabel("New token").inputValue()).ok("GET", "n1", API + "/keys/value?key=a", "");
+        http.ok("POST", "n1", "/v1/grants:rotate", """
+                {"who": "token:rotated", "token_hash": "%s", "overlap_millis": 3600000}""".formatted(AuthFixtures.hash("rotated")));
+        assertThat(lastUse).hasText(Pattern.compile("just now|.* ago"));
+        assertThat(row(page, "token:rotated"))
+                .containsText(Pattern.compile("rotated .*Previous secret: expires in .*, last used "));
+        Chromium.saveScreenshots(page, "rotated-token");
+
+        http.ok("POST", "n1", "/v1/grants:revoke", "{\"who\": \"token:rotated\"}");
+        assertThat(page.locator(".new-token")).hasCount(0);
     }
 
     @Test
@@ -142,7 +254,7 @@ class LocksAndKeysInABrowser {
         create(page, key, "één");
         assertThat(row(page, key)).containsText("één");
         create(page, key, "again");
-        assertThat(page.getByRole(AriaRole.ALERT)).hasText("The key already exists.");
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("The key already exists.");
         click(page, "Cancel");
 
         for (List<String> buttons : List.of(List.of("Edit", "Save"), List.of("Delete", "Delete key"))) {
@@ -151,7 +263,8 @@ class LocksAndKeysInABrowser {
             assertThat(page.getByRole(AriaRole.DIALOG)).isVisible();
             put(key, base64(concurrent), "");
             click(page, buttons.get(1));
-            assertThat(page.getByRole(AriaRole.ALERT)).containsText("was changed or deleted");
+            assertThat(page.getByRole(AriaRole.ALERT)).containsText("The key was changed");
+            assertThat(page.locator(".conflict td").nth(1)).hasText(concurrent);
             click(page, "Cancel");
             assertThat(row(page, key)).containsText(concurrent);
         }
@@ -218,7 +331,6 @@ class LocksAndKeysInABrowser {
         click(admin, "Create token…");
         admin.getByLabel("Name", exactly()).fill("team");
         admin.getByLabel("Service, lock or key").fill("team/*");
-        assertThat(admin.locator(".verbs")).containsText("LOCKKV_READKV_WRITE");
         admin.getByLabel("KV_READ").check();
         click(admin, "Create token");
 
@@ -281,6 +393,14 @@ class LocksAndKeysInABrowser {
     private static JsonNode acquire(String session, String value) throws Exception {
         return http.ok("POST", "n1", API + "/locks/acquire", """
                 {"name": "jobs/leader", "session_id": %s, "value": "%s", "wait_millis": 1}""".formatted(session, value));
+    }
+
+    private static void acquireFree(String lock, String session) throws Exception {
+        http.ok(
+                "POST",
+                "n1",
+                API + "/locks/acquire",
+                "{\"name\": \"%s\", \"session_id\": %s}".formatted(lock, session));
     }
 
     private static void put(String key, String base64, String fields) throws Exception {

@@ -150,6 +150,7 @@ class PermissionsInABrowser {
         assertThat(page.locator(TBODY + " tr")).hasCount(3);
         page.locator(".caller button").click();
         assertThat(page.locator("h1")).hasText("Sign in");
+        assertThat(page.locator(".signed-out")).containsText("sign out there too: n2, n3.");
         assertThat(
                         page.evaluate(
                                 "sessionStorage.length + Object.keys(localStorage).filter(key => key !== 'signedOutAt').length + document.cookie.length"))

@@ -1,19 +1,13 @@
 package io.serviceregistry.node.boot;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
-import static io.serviceregistry.node.boot.UiLocators.named;
 import static io.serviceregistry.node.boot.UiLocators.row;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
-import io.serviceregistry.internal.port.FreePorts;
-import io.serviceregistry.node.testkit.AuthFixtures;
-import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,44 +19,29 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Signs in to the web UI of one node at npm's {@code oidc-provider}, which requires PKCE and rotates refresh tokens. */
 @Tag("browser")
 class SingleSignOnInABrowser {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Path PROVIDER = Path.of("src/browser/identity-provider");
 
-    private static InProcessCluster nodes;
-    private static Process provider;
+    private static IdentityProvider provider;
     private static Chromium chromium;
     private static String link;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        assertThat(PROVIDER.resolve("node_modules"))
-                .as("run npm ci in %s", PROVIDER)
-                .exists();
         PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT.toMillis());
-        int port = FreePorts.find(1).get(0);
-        Path operators = Files.writeString(directory.resolve("operators"), "root " + AuthFixtures.hash("root"));
-        nodes = new InProcessCluster(1, directory, InProcessCluster.QUICK_STOP + """
-                auth: {mode: closed, operators: "%s", jwt-issuer: "http://localhost:%d", jwt-keys: "http://127.0.0.1:%d/jwks",
-                       jwt-audience: registry, jwt-claim: groups}
-                ui: {oidc-client-id: registry-ui, oidc-parameters: ["resource=urn:registry"]}
-                """.formatted(operators, port, port));
-        provider = new ProcessBuilder("node", "provider.mjs", String.valueOf(port), nodes.http("n1"))
-                .directory(PROVIDER.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(Path.of("target/identity-provider.log").toFile())
-                .start();
+        provider = new IdentityProvider(directory);
         chromium = new Chromium();
-        link = nodes.http("n1") + "/ui/#/services/default/payments?q=p1";
-        ClusterHttpClient root = new ClusterHttpClient(nodes).withToken(AuthFixtures.token("root"));
-        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
-            new Socket("127.0.0.1", port).close();
-            root.ok("POST", "n1", "/v1/grants", """
-                    {"who": "jwt:viewers", "rules": [{"verbs": ["discover", "inspect"], "service": "*"}]}""");
-        });
+        link = provider.urlOf("services/default/payments?q=p1");
+        ClusterHttpClient root = provider.root();
+        root.ok("POST", "n1", "/v1/grants", """
+                {"who": "jwt:viewers", "rules": [{"verbs": ["discover", "inspect"], "service": "*"}]}""");
+        root.ok("POST", "n1", "/v1/grants", """
+                {"who": "jwt:shop", "rules": [{"verbs": ["discover", "kv_read", "kv_write"], "namespace": "shop", "service": "*"}]}""");
         root.ok("POST", "n1", "/v1/grants", """
                 {"who": "jwt:team", "rules": [{"verbs": ["discover", "operate"], "service": "*"}]}""");
         root.ok("POST", "n1", "/v1/namespaces/default/services/payments/instances", """
@@ -71,9 +50,8 @@ class SingleSignOnInABrowser {
 
     @AfterAll
     static void stop() throws Exception {
-        provider.destroyForcibly().waitFor();
         chromium.close();
-        nodes.close();
+        provider.stop();
     }
 
     @AfterEach
@@ -107,7 +85,7 @@ class SingleSignOnInABrowser {
                         other.evaluate(
                                 "sessionStorage.length + Object.keys(localStorage).filter(key => key !== 'signedOutAt').length"))
                 .isEqualTo(0);
-        goToProvider(later);
+        IdentityProvider.goTo(later);
     }
 
     @Test
@@ -184,6 +162,42 @@ class SingleSignOnInABrowser {
     }
 
     @Test
+    void theHeaderNamesTheUserThatTheNodeVerified() {
+        assertThat(signIn("ana").locator(".caller")).hasText("jwt:anaSign out");
+    }
+
+    @Test
+    void aDraftReturnsToAUserWhoseNamespaceIsImplied() {
+        Page page = chromium.open(provider.urlOf("keys"));
+        IdentityProvider.signIn(page, "sam");
+        assertThat(page.locator(".tools select")).hasValue("shop");
+        page.getByText("Create key…").click();
+        page.locator("textarea").fill("half typed");
+
+        IdentityProvider.expireSignIn(page);
+
+        assertThat(page.locator(".tools select")).hasValue("shop");
+        assertThat(page.locator("textarea")).hasValue("half typed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ada, 1", "bo, 0"})
+    void afterAnExpiredSessionOnlyItsUserGetsTheDraftBack(String next, int drafts) {
+        Page page = chromium.open(provider.urlOf("keys"));
+        IdentityProvider.signIn(page, "ada");
+        page.getByText("Create key…").click();
+        page.locator("textarea").fill("half typed");
+        page.context().clearCookies();
+        IdentityProvider.expireSignIn(page);
+        assertThat(page.locator(".sign-in")).containsText("Your session has expired");
+
+        IdentityProvider.signIn(page, next);
+
+        assertThat(page.locator("h1")).hasText("Locks and keys");
+        assertThat(page.locator("textarea")).hasCount(drafts);
+    }
+
+    @Test
     void namesTheCauseOfAFailedSignIn() {
         assertThat(signIn("stranger").getByRole(AriaRole.ALERT)).containsText("jwt:sales");
         Page page = signIn("misconfigured");
@@ -191,13 +205,13 @@ class SingleSignOnInABrowser {
         assertThat(page.getByRole(AriaRole.ALERT)).containsText("The access token has the aud [other]");
 
         page.context().clearCookies();
-        goToProvider(page);
+        IdentityProvider.goTo(page);
         page.getByText("Cancel").click();
         assertThat(page.getByRole(AriaRole.ALERT)).containsText("access_denied");
         assertThat(page.getByRole(AriaRole.ALERT)).containsText("not assigned to the client registry-ui");
 
-        goToProvider(page);
-        page.navigate(nodes.http("n1") + "/ui/?code=old&state=other");
+        IdentityProvider.goTo(page);
+        page.navigate(link.replaceFirst("#.*", "?code=old&state=other"));
         assertThat(page.getByRole(AriaRole.ALERT)).containsText("not started in this tab");
 
         page.route("**/.well-known/*", Route::abort);
@@ -207,15 +221,7 @@ class SingleSignOnInABrowser {
 
     private static Page signIn(String user) {
         Page page = chromium.open(link);
-        goToProvider(page);
-        page.getByLabel("User").fill(user);
-        page.getByLabel("Password").fill(user);
-        page.getByRole(AriaRole.BUTTON, named("Log in")).click();
+        IdentityProvider.signIn(page, user);
         return page;
-    }
-
-    private static void goToProvider(Page page) {
-        page.getByText("single sign-on").click();
-        assertThat(page.getByLabel("Password")).isVisible();
     }
 }
