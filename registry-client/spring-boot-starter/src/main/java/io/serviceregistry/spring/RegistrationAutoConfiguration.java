@@ -13,6 +13,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
 
 /**
  * Auto-configuration that registers the application. Honors Spring Cloud's properties for disabling registration, but needs neither Spring
@@ -76,28 +77,29 @@ class RegistrationAutoConfiguration {
         return new ApplicationRegistration(registrations, description, hooksOrNone, requiredWithin, context);
     }
 
-    /** The Spring Cloud registration beans. */
+    /**
+     * The Spring Cloud registration beans. Those of another starter take precedence, so that an application can keep the Consul or Eureka
+     * starter during a migration.
+     */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(Registration.class)
     static class SpringCloud {
 
         @Bean
-        static FallbackRegistrationBeans registryFallbackBeans() {
-            return new FallbackRegistrationBeans();
-        }
-
-        @Bean
+        @Fallback
         CloudRegistration registryRegistration(LocalInstanceDescriptor description) {
             return new CloudRegistration(description);
         }
 
         @Bean
+        @Fallback
         CloudServiceRegistry registryServiceRegistry(
                 LocalRegistrations registrations, RegistryClient client, ServiceRegistryProperties properties) {
             return new CloudServiceRegistry(registrations, client, properties);
         }
 
         @Bean
+        @Fallback
         @ConditionalOnProperty(name = AUTOMATIC, matchIfMissing = true)
         CloudRegistrationHooks registryAutoServiceRegistration(
                 CloudRegistration registration,
