@@ -200,8 +200,7 @@ async function submit(dialog) {
       throw new ApiError('Nothing was changed. Review the current effect first.');
     }
     const write = (method, path, body) => writeOnce(method, path, body, user, error => askToRetry(dialog, error));
-    const {form, preview} = dialog;
-    const response = await (form.save ? form.save(write, values, preview) : form.submit(values, preview.confirmed));
+    const response = await dialog.form.save(write, values, dialog.preview);
     if (mayShowResult()) {
       showSuccess(dialog, values, response);
     }
