@@ -31,7 +31,8 @@ export function overviewCharts({minutes}) {
 }
 
 function metricPoints() {
-  return (resource('metrics').value?.points ?? []).map(point => ({...point, age_millis: reportedAge('metrics', point.age_millis)}));
+  return (resource('metrics').value?.points ?? []).map(point => ({...point, age_millis: reportedAge('metrics', point.age_millis)}))
+      .filter(point => point.age_millis < HOUR_MILLIS);
 }
 
 export function charts() {
