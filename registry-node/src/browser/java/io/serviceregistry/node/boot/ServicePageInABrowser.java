@@ -208,6 +208,7 @@ class ServicePageInABrowser {
                 .containsText(Pattern.compile("zone eu-1c.*power work.*operator:root.*platform team"));
         assertThat(page.getByLabel("Undrain zone eu-1c")).isDisabled();
         assertThat(page.locator("main")).not().containsText("fraud-check");
+        assertThat(page.locator(".chart .label")).hasText(new String[] {"Lost instances per minute"});
         Chromium.saveScreenshots(page, "overview-reader");
 
         page.navigate(url("overrides/shop"));

@@ -25,6 +25,14 @@ class LinkFailureClassifierTest {
     }
 
     @Test
+    void doesNotBlameTlsIfAPlaintextConnectionIsClosedAtOnce() {
+        LinkFailure failure = classify(Status.UNAVAILABLE);
+
+        assertThat(failure.kind()).isEqualTo(LinkFailure.Kind.UNREACHABLE);
+        assertThat(failure.message()).contains("if it is a proxy", "if the remote requires TLS");
+    }
+
+    @Test
     void neverQuotesTheTextOfAnError() {
         for (Status.Code code : Status.Code.values()) {
             assertThat(classify(code.toStatus().withDescription("evil").withCause(new IllegalStateException("evil")))
