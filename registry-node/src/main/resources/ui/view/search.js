@@ -68,7 +68,7 @@ function lostInstances({instances, total}) {
 function instanceList({instances, total}) {
   return [
     el.p({class: 'dim count', role: 'status'}, instances.length < total ? `First ${number(instances.length)} of ${plural(total, 'instance')}` : plural(total, 'instance')),
-    table(['Instance', 'Service', 'Namespace', 'Status', 'Address', 'Zone', {text: state.route.page === 'host' ? 'Tags' : 'Tags and matches', class: 'clip'}],
+    table([{text: 'Instance', class: 'clip'}, 'Service', 'Namespace', 'Status', 'Address', 'Zone', {text: state.route.page === 'host' ? 'Tags' : 'Tags and matches', class: 'clip'}],
         instances.map(row), {label: 'Instances'}),
     moreResults(instances.length < total, 'instances'),
   ];
@@ -79,11 +79,11 @@ function row(instance) {
   const matches = instance.matches.filter(text => !exclusive.includes(text));
   const tags = instance.tags.filter(tag => !matches.includes(tag) && !exclusive.includes(tag));
   return el.tr({key: `${namespace}/${service}/${id}`},
-      el.th({scope: 'row', class: 'name'}, instanceLink(instance)),
-      el.td({class: 'name'}, el.a({href: to('services', namespace, service)}, service)),
+      el.th({scope: 'row', class: 'clip', title: id}, instanceLink(instance)),
+      el.td({class: 'short', title: service}, el.a({href: to('services', namespace, service)}, service)),
       el.td({class: 'brief', title: namespace}, namespace),
       el.td(null, statusChip(shownStatus(instance)), holderBadges(instance), checkBadges(instance)),
-      el.td({class: 'name address'}, address === '' ? dash() : endpointText(address)),
+      el.td({class: 'short url', title: address}, address === '' ? dash() : endpointText(address)),
       el.td({class: 'brief', title: zone}, zone || dash()),
       el.td({class: 'clip', title: [...matches, ...tags].join(', ')},
           el.span({class: 'tags'}, matches.map(text => badge(text, 'accent')), tags.map(tag => badge(tag)))));
