@@ -1,10 +1,13 @@
 """Takes a canary through 5, 50, 100 and 0 % while both versions scale, under continuous calls.
 
-The callers are a Spring application with the starter, gRPC for Java with xDS, and HAProxy with the shipped template.
-No call may fail. Ten seconds after each step, the share must be within a tenth of its target, or one percentage point.
+The callers are a Spring application with the starter, gRPC for Java with xDS, HAProxy with the shipped template, and a
+client of DNS SRV records. No call may fail. Ten seconds after each step, the share must be within a tenth of its
+target, or one percentage point. Then each change that the web UI previews must give the callers the previewed share.
 """
 import json
+import math
 import socket
+import subprocess
 import time
 from collections import Counter
 from collections.abc import Callable
@@ -12,6 +15,8 @@ from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from threading import Thread
+from typing import Any
+from urllib.parse import urlencode
 
 from driver import Driver
 from stage import CHECKOUT, FAILURES, HOST, Cluster, call, expect, java, launch, perform, say, soon
@@ -25,6 +30,10 @@ SETTLE_SECONDS = 10
 PAUSE_SECONDS = 0.02
 # The share, and the numbers of old and new instances. A repeated share is not set again.
 STEPS = [(5, 2, 7), (5, 7, 2), (5, 1, 7), (50, 2, 7), (50, 7, 1), (100, 3, 4), (0, 5, 2)]
+API = f"http://{Cluster.HOSTS['n1']}:{Cluster.HTTP_PORT}/v1"
+SERVICE = f"{API}/namespaces/default/services/payments"
+# gRPC picks at random. One sample in 500 million is further than this from its expected value.
+STANDARD_DEVIATIONS = 6
 
 
 class Backend(BaseHTTPRequestHandler):
@@ -45,8 +54,8 @@ class Backend(BaseHTTPRequestHandler):
 class Caller:
     """Calls in a thread. `send` makes a number of calls, and returns the HTTP port of each instance, or an error."""
 
-    def __init__(self, name: str, send: Callable[[int], list[str]], samples: dict[int, int] | None = None) -> None:
-        self.name, self.send, self.samples = name, send, samples or {}
+    def __init__(self, name: str, send: Callable[[int], list[str]], is_random: bool = False) -> None:
+        self.name, self.send, self.is_random = name, send, is_random
         self.outcomes: list[str] = []
         self.sample = slice(0, 0)
         soon(lambda: expect(f"{name} reaches an instance", send(1)[0].isdigit(), True))
@@ -61,20 +70,43 @@ class Caller:
                 self.outcomes.append(repr(failure))
             time.sleep(0 if sampling else PAUSE_SECONDS)
 
-    def start_sample(self, target: int) -> None:
+    def start_sample(self, target: float, tolerance: float) -> None:
         start = len(self.outcomes)
-        self.sample = slice(start, start + self.samples.get(target, 1000))
+        # A random caller needs enough calls for the tolerance to span the standard deviations.
+        needed = STANDARD_DEVIATIONS**2 * target * (100 - target) / tolerance**2 if self.is_random and tolerance else 0
+        self.sample = slice(start, start + max(1000, math.ceil(needed)))
 
-    def check(self, target: int, registered: set[int]) -> str:
+    def check(self, target: float, tolerance: float, registered: set[int]) -> str:
         while (made := len(self.outcomes)) < self.sample.stop:
             soon(lambda: expect(f"{self.name} makes calls", len(self.outcomes) > made, True))
         expect(f"failed calls of {self.name}", Counter(each for each in self.outcomes if not each.isdigit()), {})
         ports = [int(each) for each in self.outcomes[self.sample]]
         expect(f"removed instances that {self.name} calls", set(ports) - registered, set())
         share = 100 * sum(port in PORTS["2"] for port in ports) / len(ports)
-        tolerance = 0 if target in (0, 100) else max(1, target / 10)
         expect(f"{share} % through {self.name} is close to {target} %", abs(share - target) <= tolerance, True)
         return f"{self.name} {share:.1f} %"
+
+
+class SrvClient:
+    """Looks up the SRV records for each batch of calls, and calls their targets by smooth weighted round robin."""
+
+    def __init__(self) -> None:
+        self.weights: dict[int, int] = {}
+        self.credits: Counter[int] = Counter()
+
+    def __call__(self, count: int) -> list[str]:
+        query = ["dig", "+short", "+tcp", f"@{Cluster.HOSTS['n1']}", "payments.service.consul", "SRV"]
+        records = [line.split() for line in subprocess.check_output(query, text=True).splitlines()]
+        weights = {int(port): int(weight) for _, weight, port, _ in records}
+        if weights != self.weights:
+            self.weights, self.credits = weights, Counter()
+        return [call(f"http://{HOST}:{self.pick()}/", "POST") for _ in range(count)]
+
+    def pick(self) -> int:
+        self.credits.update(self.weights)
+        port = self.credits.most_common(1)[0][0]
+        self.credits[port] -= sum(self.weights.values())
+        return port
 
 
 def start_callers() -> list[Caller]:
@@ -104,8 +136,12 @@ def start_callers() -> list[Caller]:
         return [call(f"http://{HOST}:{HAPROXY}/", "POST") for _ in range(count)]
 
     soon(lambda: call(f"http://{HOST}:{SPRING}/client?timeout=0", "POST"))
-    # gRPC picks at random. With these samples, the tolerance is more than four standard deviations.
-    return [Caller("starter", starter), Caller("xDS", xds, {5: 15_000, 50: 3_000}), Caller("HAProxy", haproxy)]
+    return [
+        Caller("starter", starter),
+        Caller("xDS", xds, is_random=True),
+        Caller("HAProxy", haproxy),
+        Caller("DNS", SrvClient()),
+    ]
 
 
 def scale(cluster: Cluster, registered: set[int], old: int, new: int) -> set[int]:
@@ -127,6 +163,49 @@ def scale(cluster: Cluster, registered: set[int], old: int, new: int) -> set[int
     return wanted
 
 
+def measure(callers: list[Caller], target: float, tolerance: float, registered: set[int]) -> str:
+    time.sleep(SETTLE_SECONDS)
+    for caller in callers:
+        caller.start_sample(target, tolerance)
+    return ", ".join(each.check(target, tolerance, registered) for each in callers)
+
+
+def preview_and_set(url: str, body: dict[str, Any]) -> dict[str, Any]:
+    """Sets an override on the condition of its dry run, as the web UI does. Returns the dry run."""
+    preview: dict[str, Any] = json.loads(call(url, "POST", body | {"dry_run": True}))
+    call(url, "POST", body | {"if_etag": preview["etag"]})
+    return preview
+
+
+def preview_and_clear(group: dict[str, str], weight: bool) -> dict[str, Any]:
+    query = {f"group.{name}": value for name, value in group.items()} | {"weight": json.dumps(weight)}
+    preview: dict[str, Any] = json.loads(call(f"{API}/overrides:previewClear?{urlencode(query)}"))
+    condition = {"if_etag": preview["etag"]}
+    if weight:
+        call(f"{SERVICE}/weight-override?{urlencode({'selector': group['selector']} | condition)}", "DELETE")
+    else:
+        call(f"{API}/overrides:undrain", "POST", {"group": group} | condition)
+    return preview
+
+
+def check_previews(callers: list[Caller], registered: set[int]) -> None:
+    """Starts with a share of 0 %, and two instances of each version. Each change moves the share by over 10 points."""
+    canary = {"selector": "version=2"}
+    old = {"service": "payments", "instance_id": f"i{PORTS['1'][0]}"}
+    changes: dict[str, Callable[[], dict[str, Any]]] = {
+        "clear": lambda: preview_and_clear({"service": "payments"} | canary, weight=True),
+        "weight": lambda: preview_and_set(f"{SERVICE}/traffic", canary | {"weight": 25}),
+        "drain": lambda: preview_and_set(f"{API}/overrides:drain", {"group": old}),
+        "undrain": lambda: preview_and_clear(old, weight=False),
+        "share": lambda: preview_and_set(f"{SERVICE}/traffic", canary | {"share_percent": 70}),
+    }
+    for name, change in changes.items():
+        preview = change()
+        split = preview.get("traffic_split") or preview["traffic_splits"][0]
+        share = next(each["after_percent"] for each in split["groups"] if each["selector"] == canary["selector"])
+        say(f"{name}, previewed as {share:.1f} %: " + measure(callers, share, 4, registered))
+
+
 def trial() -> None:
     cluster = Cluster({"xds": {"enabled": True}})
     ports = [*PORTS["1"], *PORTS["2"]]
@@ -146,10 +225,9 @@ def trial() -> None:
         if target != previous:
             registryctl("weight", "set", "payments", "-l", "version=2", "--share", str(target), "--address", ADDRESSES)
         previous, registered = target, scale(cluster, registered, old, new)
-        time.sleep(SETTLE_SECONDS)
-        for caller in callers:
-            caller.start_sample(target)
-        say(f"{target} %, {old} old, {new} new: " + ", ".join(each.check(target, registered) for each in callers))
+        tolerance = 0 if target in (0, 100) else max(1, target / 10)
+        say(f"{target} %, {old} old, {new} new: " + measure(callers, target, tolerance, registered))
+    check_previews(callers, scale(cluster, registered, 2, 2))
     say("no call failed: " + ", ".join(f"{len(each.outcomes)} through {each.name}" for each in callers))
 
 
