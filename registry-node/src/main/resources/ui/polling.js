@@ -180,8 +180,7 @@ function unavailableServices() {
 }
 
 function overridesPath({page, namespace}) {
-  const listed = state.dialog?.values.on ? {} : {namespace}; // the dialog can replace a drain of another namespace
-  const scope = page === 'overrides' ? !missingPermission('OPERATE') && listed : ['overview', 'hosts', 'host'].includes(page) && mayOperate() && {};
+  const scope = page === 'overrides' ? !missingPermission('OPERATE') && {namespace} : ['overview', 'hosts', 'host'].includes(page) && mayOperate() && {};
   return scope && `/v1/overrides?${new URLSearchParams({...scope, page_size: 1000, 'read.consistency': 'local'})}`;
 }
 

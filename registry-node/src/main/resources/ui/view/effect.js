@@ -12,7 +12,7 @@ const DEBOUNCE_MILLIS = 250;
 /**
  * `services` lose most of their healthy instances, and `emptied` counts those that lose all. `stillUnavailable` are those that the edited
  * drain keeps empty. `splits` show where the calls go. A form receives each new effect in `onEffect(values, effect)`, and can reject the one
- * just before the write by throwing in `checkEffect(values, effect)`.
+ * just before the write by throwing in `checkEffect(values, effect)`. With `dryRun.isRequired`, it cannot be submitted before its effect is shown.
  */
 const NO_EFFECT = {summary: '', services: [], emptied: 0, stillUnavailable: [], splits: [], omittedSplits: 0, warnings: [], notes: []};
 

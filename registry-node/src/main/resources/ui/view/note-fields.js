@@ -35,10 +35,11 @@ export function expiryText(expiresAt, vacantMillis) {
   return expiresAt === '0' ? 'never' : `in ${duration(Number(expiresAt) - registryNow())}`;
 }
 
-/** Returns the request fields, without an expiry unless the user has selected one. Remembers an owner that was entered for the next form. */
-export function noteRequest({reason = '', owner = '', expires}, shown) {
+/** Calls `send` with the request fields of the note. If that succeeds, an owner that the user has entered is suggested in the next form. */
+export async function saveWithNote({reason = '', owner = ''}, shown, send) {
+  const response = await send({owner, reason});
   state.owner = owner === shown.owner ? state.owner : owner;
-  return {owner, reason, expires_after_millis: expires || undefined};
+  return response;
 }
 
 /** Returns the lifetime with which a write that replaces an override keeps its expiry. A drain of a vacant host must name none. */

@@ -6,7 +6,7 @@ import {cannotOperate, fullNameOf, nameOf, toGroup, toMessage} from '../groups.j
 import {allowedServices, missingPermission} from '../permissions.js';
 import {changed, resource, state} from '../state.js';
 import {actionButton, field, selectField} from './components.js';
-import {keptLifetime, noteFields, noteRequest} from './note-fields.js';
+import {keptLifetime, noteFields, saveWithNote} from './note-fields.js';
 import {clearDryRun, condition, conditionalForm, exceptValue, shownNotice, shownOverride} from './shown-override.js';
 
 const DRAINING = 'EFFECTIVE_STATUS_DRAINING';
@@ -84,8 +84,8 @@ function saveDrain(send, values, {effect, confirmed}) {
     throw new ApiError('Enter what to drain.');
   }
   const shown = shownOverride(values);
-  const note = {...noteRequest(values, shown), expires_after_millis: values.expires || keptLifetime(shown)};
-  return send('POST', DRAIN_PATH, {...request, ...note, ...condition(effect), status: values.status ?? DRAINING, if_available: !confirmed});
+  const body = {...request, status: values.status ?? DRAINING, expires_after_millis: values.expires || keptLifetime(shown)};
+  return saveWithNote(values, shown, note => send('POST', DRAIN_PATH, {...body, ...note, ...condition(effect), if_available: !confirmed}));
 }
 
 /** The value `on` names one of the SCOPES if the user selects the group. The values of the other scopes are then ignored. */

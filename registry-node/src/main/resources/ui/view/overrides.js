@@ -53,7 +53,7 @@ export function drainsSection(filter = () => true) {
       collapsible('Drains', COLUMNS.filter(each => each !== COUNT_COLUMN).map(each => each.text ?? each), all.slice(0, state.rows), row, moreButton(all.length, 'drains')));
 }
 
-/** While the drain dialog is open, the overrides of all namespaces are loaded. */
+/** The overrides that were loaded for the previous page may include those of other namespaces. */
 function list() {
   const overrides = knownOverrides().filter(each => ['*', state.route.namespace].includes(groupOf(each).namespace));
   return overrides.length === 0

@@ -1,6 +1,7 @@
 // The stored override on which the draft of a dialog is based. A write is conditional on it, so that it never replaces one that was not shown.
 //
-// The form value `shown` has its properties as a query string, which is empty if there is none, and `shownFor` names its group.
+// The form value `shown` has its properties as a query string, which is empty if there is none, and `shownFor` names the group for
+// which the node has reported it.
 import {ApiError, ORIGIN, get} from '../api.js';
 import {el} from '../dom.js';
 import {number, plural, status} from '../format.js';
@@ -20,9 +21,9 @@ const DESCRIPTIONS = Object.entries({
   'Expires': each => each.expiresAt && expiryText(each.expiresAt, each.vacantMillis),
 });
 
-/** Returns the form values for a group. Without an override, the first dry run tells whether it has one. */
+/** Returns the form values for a group and its listed override. The list may be out of date, so the first dry run corrects them. */
 export function editValues(group, override) {
-  return override ? {...group, ...rebased({}, group, override)} : {...group};
+  return override ? {...group, ...rebased({}, override)} : {...group};
 }
 
 /** Returns the properties of the shown override, which are all undefined if there is none. */
@@ -38,14 +39,19 @@ export function exceptValue(keys) {
 /** Returns the functions with which a form follows the override of `groupOf(values)`. A dry run must return that override as `stored`. */
 export function conditionalForm(groupOf, {weight = false, clears = false} = {}) {
   return {
-    onEffect: (values, {stored}) => values.shownFor === fullNameOf(groupOf(values)) || Object.assign(values, rebased(values, groupOf(values), stored)),
+    onEffect: (values, {stored}) => {
+      const shownFor = fullNameOf(groupOf(values));
+      if (values.shownFor !== shownFor) {
+        Object.assign(values, rebased(values, stored), {shownFor});
+      }
+    },
     checkEffect: (values, {stored}) => {
       if (encode(stored) !== (values.shown ?? '')) {
         throw new ApiError('The override has changed. Nothing was saved.', {reason: 'OVERRIDE_CHANGED'});
       }
     },
     findConflict: async (values, {reason}) => (['OVERRIDE_CHANGED', 'OVERRIDE_NOT_FOUND'].includes(reason)
-      ? conflict(values, groupOf(values), (await previewClear(groupOf(values), weight)).stored, clears) : null),
+      ? conflict(values, (await previewClear(groupOf(values), weight)).stored, clears) : null),
   };
 }
 
@@ -93,18 +99,18 @@ function encode(override) {
 }
 
 /** Returns the values that base a draft on another override. Fields that the user has changed keep their values, and the others follow. */
-function rebased(values, group, override) {
+function rebased(values, override) {
   const shown = encode(override);
   const [before, now] = [values, {shown}].map(each => ({status: 'EFFECTIVE_STATUS_DRAINING', owner: defaultOwner(), ...shownOverride(each)}));
   const untouched = FIELDS.filter(name => [undefined, before[name] ?? ''].includes(values[name]));
-  return {...Object.fromEntries(untouched.map(name => [name, now[name] ?? ''])), shown, shownFor: fullNameOf(group)};
+  return {...Object.fromEntries(untouched.map(name => [name, now[name] ?? ''])), shown};
 }
 
-function conflict(values, group, stored, clears) {
+function conflict(values, stored, clears) {
   const [before, now] = [values, {shown: encode(stored)}].map(shownOverride);
   return {
     text: stored ? `Someone ${values.shown ? 'changed this override' : 'set an override'} while this form was open.` : 'The override was cleared, or has expired.',
     rows: DESCRIPTIONS.map(([label, text]) => [label, text(before), text(now)]).filter(([, ...texts]) => texts.some(Boolean)),
-    values: stored ? rebased(values, group, stored) : clears ? null : {shown: ''},
+    values: stored ? rebased(values, stored) : clears ? null : {shown: ''},
   };
 }

@@ -5,7 +5,7 @@ import {number, percent, plural} from '../format.js';
 import {toGroup} from '../groups.js';
 import {resource} from '../state.js';
 import {field} from './components.js';
-import {noteFields, noteRequest} from './note-fields.js';
+import {noteFields, saveWithNote} from './note-fields.js';
 import {clearDryRun, condition, conditionalForm, shownNotice, shownOverride} from './shown-override.js';
 import {remainingWarmup} from './splits.js';
 
@@ -79,7 +79,7 @@ function shiftForm(targetOf) {
     },
     inputOf: name => (name === 'share_percent' ? 'share' : undefined),
     save: (send, values, {effect, confirmed}) =>
-      shift(send, {...request(values), ...noteRequest(values, shownOverride(values)), ...condition(effect ?? {}), if_available: !confirmed}),
+      saveWithNote(values, shownOverride(values), note => shift(send, {...request(values), ...note, ...condition(effect ?? {}), if_available: !confirmed})),
   };
 }
 
