@@ -80,6 +80,15 @@ export async function get(origin, path, timeoutMillis = 5_000) {
   return token() === sent ? result : get(origin, path, timeoutMillis);
 }
 
+/** Reads all pages of a list. The path must have a query. */
+export async function getPages(origin, path) {
+  const pages = [];
+  do {
+    pages.push(await get(origin, `${path}&page_token=${pages.at(-1)?.next_page_token ?? ''}`));
+  } while (pages.at(-1).next_page_token !== '');
+  return pages;
+}
+
 /** Sends a write or its dry run once, to the origin of the page, and returns the JSON response. write.js adds the retries. */
 export async function write(method, path, body) {
   const response = await send(ORIGIN, path, {method, body, signal: AbortSignal.timeout(15_000)});

@@ -1,5 +1,5 @@
 // Polls the data that the watch does not deliver. A page polls only what it shows, and a hidden tab polls nothing.
-import {get, instancePath, mirrorPath, namespacePath, servicePath} from './api.js';
+import {get, getPages, instancePath, mirrorPath, namespacePath, servicePath} from './api.js';
 import {MAX_SERVICES, loadConsumerNames} from './consumer-names.js';
 import {parseDateTime} from './format.js';
 import {loadHistory} from './history.js';
@@ -311,23 +311,12 @@ async function loadGrants(path) {
   const read = state.writtenRevision > (resource('grants').value?.revision ?? 0)
       ? {'read.consistency': 'at_least', 'read.min_revision': state.writtenRevision}
       : {'read.consistency': 'local'};
-  const grants = [];
-  let page = {next_page_token: ''};
-  do {
-    page = await get(state.connection.origin, `${path}?${new URLSearchParams({...read, page_token: page.next_page_token})}`);
-    grants.push(...page.grants);
-  } while (page.next_page_token !== '');
-  return {grants, revision: Number(page.header.revision)};
+  const pages = await getPages(state.connection.origin, `${path}?${new URLSearchParams(read)}`);
+  return {grants: pages.flatMap(page => page.grants), revision: Number(pages.at(-1).header.revision)};
 }
 
 async function loadAllPages(path, itemsOf) {
-  const items = [];
-  let page = {next_page_token: ''};
-  do {
-    page = await get(state.connection.origin, `${path}&page_token=${page.next_page_token}`);
-    items.push(...itemsOf(page));
-  } while (page.next_page_token !== '');
-  return items;
+  return (await getPages(state.connection.origin, path)).flatMap(itemsOf);
 }
 
 /** Loads the services in self-preservation, each with the registry time at which it ends. */

@@ -1,6 +1,6 @@
 // The dialog forms that extend and end self-preservation. They change exactly the services that they name, even if others enter
 // self-preservation in the meantime. dialog.js describes the structure of a form.
-import {ORIGIN, get, servicePath} from '../api.js';
+import {ORIGIN, getPages, servicePath} from '../api.js';
 import {el} from '../dom.js';
 import {duration, number, plural} from '../format.js';
 import {state} from '../state.js';
@@ -60,13 +60,8 @@ function subject(values) {
 async function loadHolds(values) {
   const names = new Set(namesOf(values));
   const [namespace = '', service = ''] = names.size === 1 ? values.services.split('/') : [];
-  const holds = [];
-  let page = {next_page_token: ''};
-  do {
-    page = await get(ORIGIN, `/v1/holds?${new URLSearchParams({namespace, service, page_size: 1000, page_token: page.next_page_token})}`);
-    holds.push(...page.holds.filter(each => names.has(nameOf(each))));
-  } while (page.next_page_token !== '');
-  return holds;
+  const pages = await getPages(ORIGIN, `/v1/holds?${new URLSearchParams({namespace, service, page_size: 1000})}`);
+  return pages.flatMap(page => page.holds).filter(each => names.has(nameOf(each)));
 }
 
 function extensionEffect(holds, millis) {

@@ -1,5 +1,5 @@
 // The dialog forms that create and revoke tokens. dialog.js describes the structure of a form.
-import {ApiError, ORIGIN, get} from '../api.js';
+import {ApiError, ORIGIN, getPages} from '../api.js';
 import {el} from '../dom.js';
 import {dateTime} from '../format.js';
 import {sha256} from '../sha256.js';
@@ -60,11 +60,8 @@ export const TOKEN_FORMS = {
 };
 
 async function findGrant(who) {
-  let page = {grants: [], next_page_token: ''};
-  do {
-    page = await get(ORIGIN, `/v1/grants?${new URLSearchParams({page_token: page.next_page_token})}`);
-  } while (page.next_page_token !== '' && !page.grants.some(each => each.who === who));
-  return page.grants.find(each => each.who === who);
+  const pages = await getPages(ORIGIN, '/v1/grants?page_size=100');
+  return pages.flatMap(page => page.grants).find(each => each.who === who);
 }
 
 async function findNameConflict({name}, {reason}) {
