@@ -26,7 +26,6 @@ public record LossList(List<LostInstance> instances, int total, List<Expiry> mas
             AuthorizedReadView from, OutageIndex outages, Predicate<ChangeHistoryRecord> matches, int limit) {
         Predicate<ChangeHistoryRecord> wanted = visibleTo(from).and(matches);
         List<LostInstance> lost = newestFirst(outages, each -> wanted.test(each.change()));
-        from.requireKnown(() -> !lost.isEmpty());
         List<Expiry> expiries = MassExpiry.listIn(from.view(), wanted).stream()
                 .filter(each -> outages.wallMillis() - each.lastMillis() < LostInstance.WINDOW.toMillis())
                 .map(each -> new Expiry(each, (int)

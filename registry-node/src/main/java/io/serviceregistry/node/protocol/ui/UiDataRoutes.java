@@ -218,10 +218,11 @@ public final class UiDataRoutes implements HttpRoutes {
         IncidentScope scope = new IncidentScope(given.get(NAMESPACE, ""), given.get(SERVICE, ""), given.get(ZONE, ""));
         Predicate<ChangeHistoryRecord> matches = change -> scope.matches(change)
                 && (!given.contains(ZONE) || change.trace().zone().equals(scope.zone()));
-        return new ScopedScan(
-                scope.accessScope(),
-                from -> UiJson.lossList(
-                        LossList.of(from, outages(from), matches, limit), from.permissions(), clock.wallMillis()));
+        return new ScopedScan(scope.accessScope(), from -> {
+            LossList found = LossList.of(from, outages(from), matches, limit);
+            from.requireKnown(() -> found.total() > 0);
+            return UiJson.lossList(found, from.permissions(), clock.wallMillis());
+        });
     }
 
     private Scan crashes(QueryParams given) {

@@ -175,6 +175,15 @@ class ServiceHealthScanTest {
     }
 
     @Test
+    void reportsAnUnavailableServiceFromDataOfUnknownAgeThatHasNoRecentLoss() {
+        lose("ledger/c1");
+        clock.advance(Duration.ofHours(2));
+        ageMillis = OptionalLong.of(ViewFreshness.UNKNOWN_AGE_MILLIS);
+
+        assertThat(names(scan().overview().unavailable())).containsExactly("ledger");
+    }
+
+    @Test
     void theListOfANamespaceStartsWithTheServicesThatLostAllInstances() {
         lose("ledger/c1", "mail/c1");
 
