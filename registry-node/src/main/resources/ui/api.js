@@ -108,10 +108,8 @@ export function toApiError(json) {
   return new ApiError(json.detail, {status: json.status, reason: json.reason, particulars: json.particulars ?? {}});
 }
 
+/** Every error of a node has a reason. Any other body comes from a proxy, even if it is JSON. */
 async function readError(origin, response) {
-  try {
-    return toApiError(await response.json());
-  } catch {
-    return new ApiError(`${host(origin)} responded with status ${response.status}`, {status: response.status});
-  }
+  const problem = await response.json().catch(() => null);
+  return problem?.reason ? toApiError(problem) : new ApiError(`${host(origin)} responded with status ${response.status}`, {status: response.status});
 }

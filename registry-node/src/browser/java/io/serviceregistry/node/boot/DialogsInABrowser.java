@@ -144,6 +144,23 @@ class DialogsInABrowser {
     }
 
     @Test
+    void theJsonErrorOfAGatewayIsALostResponse() throws Exception {
+        dialog("createToken").open(page, provider.root(), "gateway");
+        AtomicBoolean cut = new AtomicBoolean(true);
+        page.route("**/v1/grants", route -> {
+            if (isWrite(route.request()) && cut.getAndSet(false)) {
+                route.fetch();
+                route.fulfill(new Route.FulfillOptions().setStatus(504).setBody("{\"message\": \"timed out\"}"));
+            } else {
+                route.resume();
+            }
+        });
+        submit(page);
+
+        assertNewTokenIsValid();
+    }
+
+    @Test
     void aTokenIsShownEvenIfItsCreationIsNeverConfirmed() throws Exception {
         dialog("createToken").open(page, provider.root(), "never");
         loseResponses(() -> true);
