@@ -42,7 +42,8 @@ export function startPolling() {
   poll('removals', 3_000, removalsPath);
   poll('losses', 3_000, lossesPath);
   poll('clock', 3_000, clockPath);
-  poll('elections', 10_000, ({page}) => ['service', 'instance', 'locks', 'sessions'].includes(page) && '/v1/cluster-events');
+  // The response also has the node's wall-clock time, from which these pages compute their ages.
+  poll('elections', 10_000, ({page}) => ['service', 'instance', 'host', 'search', 'locks', 'sessions', 'tokens'].includes(page) && '/v1/cluster-events');
   poll('crashes', 2_000, route => showsInstances(route, 'events') && catalogQuery('crashes', {namespace: route.namespace}));
   poll('holds', 3_000, holdsPath, loadHolds);
   poll('explanation', 3_000, explanationPath);
@@ -232,8 +233,9 @@ function poll(name, intervalMillis, pathOf, load = path => get(state.connection.
       error: error.text ?? String(error),
       reason: error.reason,
     }));
-    if (!result.error && result.value.now_unix_millis) {
-      state.wallOffsetMillis = result.value.now_unix_millis - Date.now();
+    const wallMillis = !result.error && (result.value.now_unix_millis ?? result.value.wall_millis);
+    if (wallMillis) {
+      state.wallOffsetMillis = wallMillis - Date.now();
     }
     const now = performance.now();
     last.dueAt = now + Math.min(MAX_INTERVAL_MILLIS, Math.max(intervalMillis, result.error ? 0 : SLOWDOWN * (now - startedAt)));

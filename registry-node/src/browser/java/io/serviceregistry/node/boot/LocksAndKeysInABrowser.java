@@ -171,6 +171,21 @@ class LocksAndKeysInABrowser {
     }
 
     @Test
+    void agesDoNotDependOnTheClockOfTheBrowser() throws Exception {
+        acquireFree("skew/lock", openSession("skew/host"));
+        http.ok("POST", "n1", "/v1/grants", """
+                {"who": "token:skew", "token_hash": "%s"}""".formatted(AuthFixtures.hash("skew")));
+        Page page = open("locks", OPERATOR);
+        page.clock()
+                .setSystemTime(System.currentTimeMillis() + Duration.ofHours(3).toMillis());
+
+        for (String list : List.of("locks", "sessions", "tokens")) {
+            UiLocators.load(page, "#/" + list + "?q=skew");
+            assertThat(page.locator("main tbody .ago")).hasText(Pattern.compile("^(just now|[0-9ms ]+ ago)$"));
+        }
+    }
+
+    @Test
     void marksSpacesThatWouldMakeTwoKeysLookAlike() throws Exception {
         put("cart/limit", "", "");
         Page page = open("keys?q=cart/", OPERATOR);
