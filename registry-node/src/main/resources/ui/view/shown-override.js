@@ -102,7 +102,9 @@ function encode(override) {
 function rebased(values, override) {
   const shown = encode(override);
   const [before, now] = [values, {shown}].map(each => ({status: 'EFFECTIVE_STATUS_DRAINING', owner: defaultOwner(), ...shownOverride(each)}));
-  const untouched = FIELDS.filter(name => [undefined, before[name] ?? ''].includes(values[name]));
+  // With a free selector, the user has typed the share or weight, even if it equals that of the override.
+  const typed = values.free ? ['share', 'weight'] : [];
+  const untouched = FIELDS.filter(name => !typed.includes(name) && [undefined, before[name] ?? ''].includes(values[name]));
   return {...Object.fromEntries(untouched.map(name => [name, now[name] ?? ''])), shown};
 }
 

@@ -310,6 +310,24 @@ class TrafficInABrowser {
     }
 
     @Test
+    void aTypedShareIsStillPreviewedAfterTheSelectorIsCorrected() throws Exception {
+        register("retyped", "pay", "old", "a", "1");
+        register("retyped", "pay", "new", "a", "2");
+        register("retyped", "pay", "next", "a", "3");
+        share("retyped", "\"share_percent\": 10");
+        Page page = open("services/retyped/pay?tab=traffic");
+        page.getByText("Set share…").first().click();
+        page.getByLabel("Selector").fill("version=2");
+        page.locator("dialog [name=share]").fill("10");
+        assertThat(page.locator("dialog")).containsText("This replaces an existing override");
+
+        page.getByLabel("Selector").fill("version=3");
+
+        assertThat(page.locator("dialog")).not().containsText("This replaces an existing override");
+        assertThat(effect(page).locator("tr:has-text('version=3') td").last()).hasText("10%");
+    }
+
+    @Test
     void theWarmUpIsNamedWhereverItLowersAShare() throws Exception {
         register("warm", "pay", "old", "a", "1");
         send("POST", instances("warm", "pay"), """
