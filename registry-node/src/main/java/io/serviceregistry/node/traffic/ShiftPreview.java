@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param override the override with its derived weight
  * @param registered the number of instances that it selects
  * @param percent their share of the calls
- * @param warnings why they do not get the requested share or weight
+ * @param warnings why they do not get the requested share or weight, and which shares they leave
  * @param split where the calls go, or null if the service has no groups
  * @param factor what the shares multiply every fixed weight by
  * @param previousWeight the current weight of the selected instances without the factor, or 0 if they have no common one
@@ -94,7 +94,9 @@ public record ShiftPreview(
                 selected.size(),
                 percent,
                 HealthyChange.of(service, instances, weights, instances),
-                warnings(weights, override, percent, selected, others, visible)
+                Stream.concat(
+                                warnings(weights, override, percent, selected, others, visible),
+                                leftShares(stored, override, selected))
                         .distinct()
                         .limit(MAX_WARNINGS)
                         .toList(),
@@ -162,6 +164,17 @@ public record ShiftPreview(
                 causes.isEmpty()
                         ? Stream.of("The weight would leave the range 1.." + ServiceWeights.MAX_WEIGHT + '.')
                         : causes.stream());
+    }
+
+    /** Names the shares whose instances a fixed weight takes over. Even a lower weight then raises the calls of such a group. */
+    private static Stream<String> leftShares(ServiceWeights stored, WeightOverride override, List<Row> selected) {
+        return selected.stream()
+                .filter(row -> override.share() == null && override.equals(row.applied()))
+                .flatMap(row ->
+                        Stream.ofNullable(stored.appliedTo(row.view().instance().declaredSpec())))
+                .filter(former -> former.hasPartialShare() && !former.scope().equals(override.scope()))
+                .map(former -> describe(former)
+                        + " no longer applies to the selected instances, so their calls are added to that share.");
     }
 
     /** Names the other shares that select an instance outside the requested one. */

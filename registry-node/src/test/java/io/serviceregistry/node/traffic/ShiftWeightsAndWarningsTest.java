@@ -124,6 +124,18 @@ class ShiftWeightsAndWarningsTest {
     }
 
     @Test
+    void aWeightThatTakesAnInstanceOutOfAShareSaysSo() {
+        register(3, 2);
+        share(5);
+
+        assertThat(previewWeight("2-0").warnings())
+                .singleElement()
+                .asString()
+                .contains("version=2 (share 5%) no longer applies");
+        assertThat(previewWeight("1-0").warnings()).isEmpty();
+    }
+
+    @Test
     void atMostTenWarningsAreListed() {
         register(1, 12);
         IntStream.range(0, 12).forEach(i -> setWeight("2-" + i, 700));
@@ -162,6 +174,11 @@ class ShiftWeightsAndWarningsTest {
     private void setWeight(String instanceId, int weight) {
         catalog.apply(
                 new SetWeightOverride(new WeightScope(Fixtures.service("web"), instanceId, ""), weight, "", "", 0));
+    }
+
+    private ShiftPreview previewWeight(String instanceId) {
+        WeightScope scope = new WeightScope(Fixtures.service("web"), instanceId, "");
+        return ShiftPreview.of(catalog.view(), new WeightOverride(scope, 4, "", "", StatusOverride.NEVER, null, ""));
     }
 
     private ShiftPreview share(double percent) {
