@@ -103,10 +103,11 @@ function drainRequest(values) {
   return SCOPES.get(values.on)?.required.some(name => !group[name]) ? null : {group: toMessage(group), except_services: exceptions(values)};
 }
 
-/** A name without a namespace has that of the group. */
+/** A name without a namespace has that of the group, or that of the page if the group covers all namespaces. */
 function exceptions(values) {
   const names = isOneService(values) ? [] : values.except?.match(/[^\s,]+/g) ?? [];
-  return names.map(name => ({namespace: name.slice(0, Math.max(0, name.indexOf('/'))), service: name.slice(name.indexOf('/') + 1)}));
+  const implied = selectedGroup(values).namespace === '*' ? state.route.namespace : '';
+  return names.map(name => ({namespace: name.slice(0, Math.max(0, name.indexOf('/'))) || implied, service: name.slice(name.indexOf('/') + 1)}));
 }
 
 function toEffect({group}, response) {
@@ -143,7 +144,7 @@ function drainFields(values) {
     SCOPES.has(values.on) && scopeFields(values),
     shownNotice(values, 'This replaces an existing drain.'),
     selectField('Status', 'status', STATUSES, values.status),
-    !isOneService(values) && field('Leave out', el.input({name: 'except', value: values.except ?? '', placeholder: 'namespace/service, separated by spaces', spellcheck: false, autocomplete: 'off'})),
+    !isOneService(values) && field('Leave out', el.input({name: 'except', value: values.except ?? '', placeholder: 'service or namespace/service, separated by spaces', spellcheck: false, autocomplete: 'off'})),
     noteFields(values, shownOverride(values), host ? '4 hours after its last instance' : 'never'),
     host && el.p({class: 'dim'}, 'A host is found by its address. Let the drain expire, or it also applies to a later machine with this address.'),
   ];

@@ -153,6 +153,20 @@ class TrafficInABrowser {
     }
 
     @Test
+    void aDrainOfAllNamespacesLeavesOutAServiceByItsPlainName() throws Exception {
+        register("default", "archive", "a1", "arctic", "1");
+        register("default", "viewer", "v1", "arctic", "1");
+        register("default", "viewer", "v2", "tropic", "1");
+        Page page = open("overview");
+        page.getByLabel("Drain zone arctic").click();
+        assertThat(effect(page)).containsText("would have no healthy instance");
+
+        page.getByLabel("Leave out").fill("archive");
+
+        assertThat(effect(page)).containsText("No service loses");
+    }
+
+    @Test
     void aZoneDrainLeavesOutAServiceThatRunsOnlyThere() throws Exception {
         register("shop", "web", "w1", "east", "1");
         register("shop", "web", "w2", "west", "1");
