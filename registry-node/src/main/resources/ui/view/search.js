@@ -16,7 +16,7 @@ const EXAMPLES = [
   ['host:"10.0.0.7"', 'quotes match the whole value'],
   ['address::8443', 'an address contains ":8443"'],
   ['meta:version=2.4', 'the metadata key "version" has a value that contains "2.4"'],
-  ['status:held', 'or up, warn, starting, draining, "out of service", down, lapsed, removed, crashed, or the status of a check, such as critical'],
+  ['status:held', 'or up, warn, starting, draining, "out of service", down, lapsed, expired (held or lapsed), removed, crashed, or the status of a check, such as critical'],
   ['id: zone: namespace:', 'the other fields'],
 ];
 

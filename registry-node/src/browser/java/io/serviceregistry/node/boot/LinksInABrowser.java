@@ -104,6 +104,11 @@ class LinksInABrowser {
     }
 
     @Test
+    void searchFindsHeldAndLapsedInstancesAsExpired() {
+        awaitTotal("status:expired", 7);
+    }
+
+    @Test
     void everyFilterOfEveryPageSurvivesBackAndASharedLink() {
         Page page = chromium.open(nodes.http("n1") + "/ui/");
         Page colleague = chromium.open(nodes.http("n1") + "/ui/");

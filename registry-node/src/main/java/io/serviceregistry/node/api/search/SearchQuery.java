@@ -74,11 +74,12 @@ public final class SearchQuery {
         return new SearchQuery(terms);
     }
 
-    /** Uses the status that the UI shows, which distinguishes the expired instances that self-preservation retains. */
+    /** Uses the status that the UI shows, which distinguishes the expired instances that self-preservation retains from the others. */
     boolean matches(InstanceView instance) {
-        boolean held = instance.preserved() && instance.status() == EffectiveStatus.LAPSED;
-        return matches(
-                instance.instance().spec(), held ? "held" : instance.status().name());
+        InstanceSpec spec = instance.instance().spec();
+        return instance.status() == EffectiveStatus.LAPSED
+                ? matches(spec, instance.preserved() ? "held" : "lapsed", "expired")
+                : matches(spec, instance.status().name());
     }
 
     /** Matches the fields that the history keeps of a removed instance. Its status is "removed", and after a crash also "crashed". */
