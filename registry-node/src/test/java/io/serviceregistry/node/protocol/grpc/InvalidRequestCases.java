@@ -48,8 +48,14 @@ final class InvalidRequestCases {
             "DeleteNamespaceRequest.force",
             "DrainRequest.dry_run",
             "DrainRequest.if_available",
+            "DrainRequest.if_etag",
+            "UndrainRequest.if_etag",
+            "ClearWeightOverrideRequest.if_etag",
+            "ReleaseHoldRequest.if_available",
+            "PreviewClearRequest.weight",
             "ShiftTrafficRequest.dry_run",
             "ShiftTrafficRequest.if_available",
+            "ShiftTrafficRequest.if_etag",
             "WatchRequest.bookmark_sharing.group_id",
             "WatchRequest.bookmark_sharing.watch_id",
             "WatchRequest.resume.founding_id",
@@ -113,6 +119,7 @@ final class InvalidRequestCases {
             Map.entry(
                     "DrainRequest",
                     "request_id { client_id: 'c' sequence: 1 } group { namespace: 'default' zone: 'a' }"),
+            Map.entry("PreviewClearRequest", "group { zone: 'a' }"),
             Map.entry("UndrainRequest", "request_id { client_id: 'c' sequence: 1 } group { zone: 'a' }"),
             Map.entry(
                     "ShiftTrafficRequest",
@@ -346,6 +353,7 @@ final class InvalidRequestCases {
             DrainRequest | except_services.namespace | except_services { namespace: 'b' service: 'a' } | except_services
             DrainRequest | except_services.service | except_services { service: 'a b' } | except_services[0].service
             UndrainRequest | group | !group | group
+            PreviewClearRequest | group | !group | group
             ShiftTrafficRequest | namespace | namespace: 'a b' | namespace
             ShiftTrafficRequest | service | !service | service
             ShiftTrafficRequest | instance_id | instance_id: 'a' | selector
