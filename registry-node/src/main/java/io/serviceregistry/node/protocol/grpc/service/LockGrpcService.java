@@ -3,6 +3,7 @@ package io.serviceregistry.node.protocol.grpc.service;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.api.message.RequestFields;
 import io.serviceregistry.node.api.message.ResponseHeaderMapper;
+import io.serviceregistry.node.api.message.SessionMapper;
 import io.serviceregistry.node.api.operation.LockOperations;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.view.AuthorizedReadView;

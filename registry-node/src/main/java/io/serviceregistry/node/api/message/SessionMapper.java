@@ -1,6 +1,5 @@
-package io.serviceregistry.node.protocol.grpc.service;
+package io.serviceregistry.node.api.message;
 
-import io.serviceregistry.node.api.operation.LockOperations;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.ResultPage;
 import io.serviceregistry.node.core.common.FeatureLevel;
@@ -23,7 +22,7 @@ import java.util.stream.Stream;
 import org.pcollections.TreePSet;
 
 /** Converts sessions to the public schema. Omits the sessions, locks and keys that the caller may not read. */
-final class SessionMapper {
+public final class SessionMapper {
     /** Maximum length of a list of locks or keys. Both limits keep a response below the 4 MB that gRPC clients accept. */
     private static final int MAX_NAMES_OF_ONE_SESSION = 1_000;
 
@@ -31,23 +30,23 @@ final class SessionMapper {
 
     private SessionMapper() {}
 
-    static Session.Builder session(long id, SessionSpec spec) {
+    public static Session.Builder session(long id, SessionSpec spec) {
         return Session.newBuilder().setId(id).setName(spec.name().name()).setTtlMillis(spec.ttlMillis());
     }
 
     /** Returns the sessions that hold the locks of a page. */
-    static List<Session> holders(ResultPage<LockClaim> page) {
+    public static List<Session> holders(ResultPage<LockClaim> page) {
         LockImage locks = page.from().view().locks();
         return page.items().stream()
                 .flatMap(claim -> locks.findSession(claim.lock().namespace(), claim.sessionId()).stream())
                 .distinct()
                 .filter(session ->
-                        LockOperations.mayUse(page.from(), session.spec().name()))
+                        allows(page.from(), AccessVerb.LOCK, session.spec().name()))
                 .map(session -> listed(session).build())
                 .toList();
     }
 
-    static List<Session> sessions(ResultPage<LockSession> page, ListSessionsRequest request) {
+    public static List<Session> sessions(ResultPage<LockSession> page, ListSessionsRequest request) {
         if (!request.getWithHoldings()) {
             return page.map(session -> listed(session).build());
         }
@@ -97,9 +96,13 @@ final class SessionMapper {
 
     private static List<String> readable(
             AuthorizedReadView from, AccessVerb verb, Stream<QualifiedName> names, int limit) {
-        return names.filter(name -> from.permissions().allows(RequiredPermission.onName(verb, name)))
+        return names.filter(name -> allows(from, verb, name))
                 .limit(limit)
                 .map(QualifiedName::name)
                 .toList();
+    }
+
+    private static boolean allows(AuthorizedReadView from, AccessVerb verb, QualifiedName name) {
+        return from.permissions().allows(RequiredPermission.onName(verb, name));
     }
 }
