@@ -2,6 +2,7 @@
 
 import os
 import re
+import shlex
 import shutil
 import sys
 import tempfile
@@ -10,7 +11,7 @@ from pathlib import Path
 from harness import CHECKOUT, LIBRARIES, cleanup, execute
 
 REPOSITORY = "git.example.com/service-registry.git"  # as in the guides
-VERSION = "1.999.0"
+RELEASE, GO_VERSION = "2.1.3", "v1.201.3"  # as in the Go guide
 
 
 def install() -> Path:
@@ -42,7 +43,7 @@ def install() -> Path:
 
     go = {"GOPRIVATE": "git.example.com", "GOPROXY": "off", "GOMODCACHE": str(root / "_modules"), **git}
     sources = {"directory": repository / "registry-client/go", "git": f"{REPOSITORY}/registry-client/go@main"}
-    sources = {"release": f"{REPOSITORY}/registry-client/go@v{VERSION}", **sources}
+    sources = {"release": f"{REPOSITORY}/registry-client/go@{GO_VERSION}", **sources}
     for name, source in sources.items():
         (module := root / f"go-{name}").mkdir()
         shutil.copy(root / "main.go", module)
@@ -57,9 +58,11 @@ def create_repository(parent: Path) -> Path:
     repository = parent / "service-registry.git"
     for language in "python", "go":
         shutil.copytree(LIBRARIES / language, repository / "registry-client" / language)
-    git = ["git", "-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"]
+    git = ["git", "-c", "user.name=test", "-c", "user.email=test@example.com"]
+    git += ["-c", "commit.gpgsign=false", "-c", "tag.gpgsign=false", "-c", "tag.forceSignAnnotated=false"]
     for command in ["init", "-b", "main"], ["add", "."], ["commit", "-m", "libraries"]:
         execute(*git, *command, cwd=repository)
-    for prefix in re.findall(r"(?m)^git tag (?:-a )?(\S+)\$version", (CHECKOUT / ".ci/prepare-release").read_text()):
-        execute(*git, "tag", "--no-sign", prefix + VERSION, cwd=repository)
+    [function] = re.findall(r"(?ms)^print_tag_commands\(\) \{$.*?^\}$", (CHECKOUT / ".ci/prepare-release").read_text())
+    for line in execute("bash", "-c", f"{function}; print_tag_commands {RELEASE}", cwd=repository).splitlines():
+        execute(*git, *shlex.split(line)[1:], cwd=repository)
     return repository
