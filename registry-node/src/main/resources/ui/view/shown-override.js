@@ -47,10 +47,10 @@ export function conditionalForm(groupOf, {weight = false, clears = false} = {}) 
     },
     checkEffect: (values, {stored}) => {
       if (encode(stored) !== (values.shown ?? '')) {
-        throw new ApiError('The override has changed. Nothing was saved.', {reason: 'OVERRIDE_CHANGED'});
+        throw new ApiError('The override has changed. Nothing was saved.', {reason: 'CONDITION_FAILED'});
       }
     },
-    findConflict: async (values, {reason}) => (['OVERRIDE_CHANGED', 'OVERRIDE_NOT_FOUND'].includes(reason)
+    findConflict: async (values, {reason}) => (['CONDITION_FAILED', 'OVERRIDE_NOT_FOUND'].includes(reason)
       ? conflict(values, (await previewClear(groupOf(values), weight)).stored, clears) : null),
   };
 }

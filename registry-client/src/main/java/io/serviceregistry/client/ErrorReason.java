@@ -98,7 +98,7 @@ public enum ErrorReason {
     SESSION_FULL,
     /** The session neither holds the lock nor waits for it. */
     LOCK_NOT_HELD,
-    /** A condition of a key-value transaction does not hold. */
+    /** A condition of a key-value transaction does not hold, or the subject of a write no longer has the expected entity tag. */
     CONDITION_FAILED,
     /** The key-value store has reached its maximum size. */
     KV_STORE_FULL,
@@ -123,7 +123,5 @@ public enum ErrorReason {
     /** A conditional override would leave a service without a healthy instance. */
     LAST_HEALTHY_INSTANCE,
     /** The namespace that should be deleted stores nothing. */
-    NAMESPACE_NOT_FOUND,
-    /** The override was changed after the preview on which the write was conditional. */
-    OVERRIDE_CHANGED
+    NAMESPACE_NOT_FOUND
 }

@@ -77,8 +77,7 @@ public enum ErrorCode {
     TOO_MANY_REMOTES(Status.RESOURCE_EXHAUSTED, Outcome.DEFINITIVE, Retry.NEVER),
     NAMESPACE_IN_USE(Status.FAILED_PRECONDITION, Outcome.DEFINITIVE, Retry.NEVER),
     LAST_HEALTHY_INSTANCE(Status.FAILED_PRECONDITION, Outcome.DEFINITIVE, Retry.NEVER),
-    NAMESPACE_NOT_FOUND(Status.NOT_FOUND, Outcome.DEFINITIVE, Retry.NEVER),
-    OVERRIDE_CHANGED(Status.ABORTED, Outcome.DEFINITIVE, Retry.NEVER);
+    NAMESPACE_NOT_FOUND(Status.NOT_FOUND, Outcome.DEFINITIVE, Retry.NEVER);
 
     /** The domain of the {@code ErrorInfo} of a gRPC error. */
     public static final String DOMAIN = "registry";

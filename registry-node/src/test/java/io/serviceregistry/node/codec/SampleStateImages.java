@@ -345,7 +345,6 @@ public final class SampleStateImages {
         for (RejectionReason reason : RejectionReason.values()) {
             if ((featureLevel < FeatureLevel.WIDE_OVERRIDES && SINCE_WIDE_OVERRIDES.contains(reason))
                     || (featureLevel < FeatureLevel.TRAFFIC_CONTROL && reason == RejectionReason.LAST_HEALTHY_INSTANCE)
-                    || (featureLevel < FeatureLevel.CONDITIONAL_OVERRIDES && reason == RejectionReason.OVERRIDE_CHANGED)
                     || (featureLevel < FeatureLevel.NAMESPACE_DELETION && reason == RejectionReason.NAMESPACE_NOT_FOUND)
                     || (featureLevel < FeatureLevel.FEDERATION
                             && (reason == RejectionReason.INVALID_FIELD

@@ -78,7 +78,6 @@ class GrpcExceptionMapperTest {
             Map.entry("NAMESPACE_IN_USE", RegistryException.class),
             Map.entry("LAST_HEALTHY_INSTANCE", RegistryException.class),
             Map.entry("NAMESPACE_NOT_FOUND", RegistryException.class),
-            Map.entry("OVERRIDE_CHANGED", RegistryException.class),
             Map.entry("REQUEST_ID_REUSED", InvalidFieldException.class),
             Map.entry("INVALID_PAGE_TOKEN", InvalidFieldException.class),
             Map.entry("TOO_MANY_REQUESTS_REMEMBERED", UnavailableException.class),

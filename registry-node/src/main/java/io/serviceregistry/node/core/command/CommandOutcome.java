@@ -8,6 +8,9 @@ public sealed interface CommandOutcome extends Fingerprint.Part {
     /** The outcome of a successful command that returns no data. */
     CommandOutcome DONE = new Done();
 
+    /** The subject of the command no longer has the entity tag that the command expects. */
+    CommandOutcome STALE_ETAG = new Rejected(RejectionReason.CONDITION_FAILED, RejectionReason.STALE_ETAG);
+
     /** Returns a rejection without a detail value. */
     static CommandOutcome rejected(RejectionReason reason) {
         return new Rejected(reason, 0);

@@ -103,9 +103,7 @@ public enum RejectionReason {
                     + " see registryctl status"),
     /** A conditional override would take the last healthy instance of a service. The detail is the number of such services. */
     LAST_HEALTHY_INSTANCE(57, "the override would leave {} services without a healthy instance: see a dry run"),
-    NAMESPACE_NOT_FOUND(58, "nothing is stored in this namespace, and no grant names it"),
-    /** The stored override does not have the entity tag that the command expects. */
-    OVERRIDE_CHANGED(59, "the override was set, edited or cleared after the preview: nothing was changed");
+    NAMESPACE_NOT_FOUND(58, "nothing is stored in this namespace, and no grant names it");
 
     /** The detail of {@link #CONDITION_FAILED} if the subject of a command no longer has the expected entity tag. */
     public static final long STALE_ETAG = -1;

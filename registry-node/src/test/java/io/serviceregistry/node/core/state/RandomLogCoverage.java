@@ -91,8 +91,6 @@ final class RandomLogCoverage {
                 RejectionReason.TOO_MANY_LOCKS,
                 // Needs the newest feature level. GroupOverrideTest covers it.
                 RejectionReason.LAST_HEALTHY_INSTANCE,
-                // Needs the newest feature level. ConditionalOverrideTest covers it.
-                RejectionReason.OVERRIDE_CHANGED,
                 // NamespaceDeletionTest covers it.
                 RejectionReason.NAMESPACE_NOT_FOUND,
                 // FederationDomainTest reaches this limit.

@@ -181,7 +181,7 @@ public final class AccessDomain implements Domain {
     private CommandOutcome revoke(RevokeGrant command) {
         Grant grant = grants.find(command.principal());
         return grant != null && command.ifEtag() != 0 && command.ifEtag() != grant.etag()
-                ? new CommandOutcome.Rejected(RejectionReason.CONDITION_FAILED, RejectionReason.STALE_ETAG)
+                ? CommandOutcome.STALE_ETAG
                 : revoke(command.principal());
     }
 

@@ -38,7 +38,7 @@ record InstanceWeightHandler(
         ApplyContext context, InstanceCatalog catalog, WeightOverrideTable overrides, ChangeCollector changes) {
     CommandOutcome setOverride(SetWeightOverride command) {
         if (hasChanged(command.scope(), command.ifEtag())) {
-            return CommandOutcome.rejected(RejectionReason.OVERRIDE_CHANGED);
+            return CommandOutcome.STALE_ETAG;
         }
         WeightScope scope = command.scope();
         if (command.weight() != SetWeightOverride.CLEAR) {
@@ -56,7 +56,7 @@ record InstanceWeightHandler(
 
     CommandOutcome shift(ShiftTraffic command) {
         if (hasChanged(command.scope(), command.ifEtag())) {
-            return CommandOutcome.rejected(RejectionReason.OVERRIDE_CHANGED);
+            return CommandOutcome.STALE_ETAG;
         }
         WeightOverride override = command.appliedTo(overrides.map().get(command.scope()), context.timeMillis())
                 .withSetBy(context.author());

@@ -42,7 +42,7 @@ final class OverrideCommandHandler {
 
     CommandOutcome setOverride(SetOverride command) {
         if (hasChanged(command.scope(), command.ifEtag())) {
-            return CommandOutcome.rejected(RejectionReason.OVERRIDE_CHANGED);
+            return CommandOutcome.STALE_ETAG;
         }
         OverrideScope scope = command.scope();
         CommandOutcome rejection = overrides.find(scope) == null ? checkNew(scope) : null;
@@ -103,7 +103,7 @@ final class OverrideCommandHandler {
 
     CommandOutcome clearOverride(ClearOverride command) {
         if (hasChanged(command.scope(), command.ifEtag())) {
-            return CommandOutcome.rejected(RejectionReason.OVERRIDE_CHANGED);
+            return CommandOutcome.STALE_ETAG;
         }
         if (overrides.find(command.scope()) == null) {
             return CommandOutcome.rejected(RejectionReason.OVERRIDE_NOT_FOUND);

@@ -246,7 +246,7 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
         }
         if (command.ifEtag() != 0
                 && command.ifEtag() != holdingsOf(session.id()).etag()) {
-            return new CommandOutcome.Rejected(RejectionReason.CONDITION_FAILED, RejectionReason.STALE_ETAG);
+            return CommandOutcome.STALE_ETAG;
         }
         return close(session, isTakenAway(session));
     }

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 class ConditionalOverrideTest {
     private static final OverrideScope ZONE = Fixtures.zone("a");
     private static final WeightScope CANARY = new WeightScope(Fixtures.service("pay"), "", "version=2");
-    private static final CommandOutcome CHANGED = CommandOutcome.rejected(RejectionReason.OVERRIDE_CHANGED);
+    private static final CommandOutcome CHANGED =
+            new CommandOutcome.Rejected(RejectionReason.CONDITION_FAILED, RejectionReason.STALE_ETAG);
 
     private final StateMachineDriver registry = StateMachineDriver.startedAt(FeatureLevel.NEWEST);
 

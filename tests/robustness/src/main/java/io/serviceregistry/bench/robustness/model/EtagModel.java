@@ -17,7 +17,7 @@ import java.util.List;
 record EtagModel(ModelState state) {
     static final int LEVEL = 14;
 
-    /** The outcome if a session or a grant has another tag. */
+    /** The outcome if an override, a session or a grant has another tag. */
     static final Outcome STALE = ModelOutcomes.rejected(ErrorReason.ERROR_REASON_CONDITION_FAILED, -1);
 
     private static final long ABSENT = 1;

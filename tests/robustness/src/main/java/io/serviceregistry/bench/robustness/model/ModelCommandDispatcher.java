@@ -29,7 +29,7 @@ record ModelCommandDispatcher(
         RecoveryModel recovery = new RecoveryModel(state, locks);
         String client = command.getRequest().getClientId();
         if (new EtagModel(state).rejects(command)) {
-            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_OVERRIDE_CHANGED);
+            return EtagModel.STALE;
         }
         return switch (command.getCommandCase()) {
             case REGISTER -> registrations.register(command.getRegister());
