@@ -40,7 +40,7 @@ export function discoverScopes() {
 }
 
 /** Returns the namespaces, or their patterns, in which the user may read locks or keys. */
-export function lockAndKeyScopes() {
+function lockAndKeyScopes() {
   return scopesOf('LOCK', 'KV_READ');
 }
 
@@ -54,6 +54,7 @@ export function knownNamespaces() {
     ...lockAndKeyScopes().filter(scope => !scope.endsWith('*')),
     ...resource('namespaces').value?.namespaces.map(each => each.namespace) ?? [],
     ...resource('keyStore').value?.namespaces ?? [],
+    ...resource('lockNamespaces').value?.namespaces ?? [],
   ];
 }
 

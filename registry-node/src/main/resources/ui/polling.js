@@ -61,7 +61,8 @@ export function startPolling() {
   poll('locks', 2_000, ({page}) => page === 'locks' && !missingPermission('LOCK') && lockListPath(page));
   poll('sessions', 2_000, ({page}) => page === 'sessions' && !missingPermission('LOCK') && lockListPath(page));
   poll('keys', 2_000, ({page}) => page === 'keys' && !missingPermission('KV_READ') && lockListPath(page), loadKeys);
-  poll('keyStore', 30_000, ({page}) => ['locks', 'sessions', 'keys'].includes(page) && rulesWith('KV_READ').length > 0 && '/v1/key-store?page_size=1000');
+  poll('keyStore', 30_000, route => showsLocksOrKeys(route) && rulesWith('KV_READ').length > 0 && '/v1/key-store?page_size=1000');
+  poll('lockNamespaces', 10_000, route => showsLocksOrKeys(route) && rulesWith('LOCK').some(rule => rule.namespace.endsWith('*')) && '/v1/ui/lock-namespaces');
   poll('remotes', 5_000, () => mayDiscover() && '/v1/remotes'); // every page warns of stale mirrors
   poll('mirror', 2_000, ({page, params}) => page === 'mirror' && !missingPermission('DISCOVER', params.service) && mirrorListPath());
   poll('grants', 10_000, ({page}) => page === 'tokens' && isAdmin() && '/v1/grants', loadGrants);
@@ -112,6 +113,10 @@ function hasNoInstances(service) {
 
 function showsCluster({page}) {
   return page === 'overview' || page === 'cluster';
+}
+
+function showsLocksOrKeys({page}) {
+  return ['locks', 'sessions', 'keys'].includes(page);
 }
 
 /** Returns true on a page with instances of this cluster that the user may discover. */

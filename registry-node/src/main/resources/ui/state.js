@@ -99,9 +99,9 @@ export function homeOf(namespace) {
 /** Clears the state that belongs to the previous page, and applies the filter in the URL of the current one. */
 export function resetPage(keepResources) {
   Object.assign(state, {filter: filterOf(state.route.params), rows: PAGE_ROWS, signIn: null, history: null, toast: ''});
-  const {namespaces, keyStore, remotes: remoteClusters} = state.resources;
+  const {namespaces, keyStore, lockNamespaces, remotes: remoteClusters} = state.resources;
   // The history depends on the filter.
-  state.resources = keepResources ? {...state.resources, changeHistory: undefined} : {namespaces, keyStore, remotes: remoteClusters};
+  state.resources = keepResources ? {...state.resources, changeHistory: undefined} : {namespaces, keyStore, lockNamespaces, remotes: remoteClusters};
 }
 
 /** Closes the dialog and the display of a new token. */

@@ -2,7 +2,7 @@
 import {el} from '../dom.js';
 import {duration, number, plural} from '../format.js';
 import {isOwnedByApplySet} from '../ownership.js';
-import {lockAndKeyScopes, missingPermission} from '../permissions.js';
+import {missingPermission} from '../permissions.js';
 import {lockListPath} from '../polling.js';
 import {toWith} from '../route.js';
 import {resource, state} from '../state.js';
@@ -62,15 +62,7 @@ export function locksPage() {
             withResource(page, page, response => list(tab, response))),
         partialNote(tab.verb),
         readOnly ? el.p({class: 'dim note'}, `Read-only: ${readOnly}.`) : null,
-      ],
-      unlistedNamespacesNote());
-}
-
-/** Only a user who may discover services gets a list of the namespaces that have locks. */
-function unlistedNamespacesNote() {
-  const {page} = state.route;
-  return page !== 'keys' && lockAndKeyScopes().some(scope => scope.endsWith('*') && missingPermission('DISCOVER', '*', scope))
-      && el.p({class: 'dim note'}, `The list may lack namespaces whose services you may not see. To open one, end the URL with #/${page}/NAMESPACE.`);
+      ]);
 }
 
 function disabledNotice() {

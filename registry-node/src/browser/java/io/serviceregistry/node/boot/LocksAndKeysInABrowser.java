@@ -171,6 +171,24 @@ class LocksAndKeysInABrowser {
     }
 
     @Test
+    void aTokenForLocksInManyNamespacesCanChooseThoseThatHoldOnlyItsLocks() throws Exception {
+        http.ok("POST", "n1", "/v1/grants", """
+                {"who": "token:cron", "token_hash": "%s", "rules": [{"verbs": ["lock"], "namespace": "cron-*", "service": "jobs/*"}]}""".formatted(AuthFixtures.hash("cron")));
+        holdLock("cron-a", "jobs/host", "jobs/first");
+        holdLock("cron-b", "foreign", "jobs/second");
+        holdLock("cron-c", "jobs/host", "foreign");
+        holdLock("cron-hidden", "foreign", "foreign");
+        holdLock("elsewhere", "jobs/host", "jobs/third");
+
+        Page page = open("locks", AuthFixtures.token("cron"));
+
+        assertThat(page.locator(".tools option")).hasText(new String[] {"cron-a", "cron-b", "cron-c", "default"});
+        assertThat(page.locator("tbody th")).hasText(new String[] {"jobs/first"});
+        page.locator(".tools select").selectOption("cron-b");
+        assertThat(page.locator("tbody th")).hasText(new String[] {"jobs/second"});
+    }
+
+    @Test
     void agesDoNotDependOnTheClockOfTheBrowser() throws Exception {
         acquireFree("skew/lock", openSession("skew/host"));
         http.ok("POST", "n1", "/v1/grants", """
@@ -415,6 +433,22 @@ class LocksAndKeysInABrowser {
                 "POST",
                 "n1",
                 API + "/locks/acquire",
+                "{\"name\": \"%s\", \"session_id\": %s}".formatted(lock, session));
+    }
+
+    private static void holdLock(String namespace, String sessionName, String lock) throws Exception {
+        String api = "/v1/namespaces/" + namespace;
+        String session = http.ok(
+                        "POST",
+                        "n1",
+                        api + "/sessions",
+                        "{\"name\": \"%s\", \"ttl_millis\": 3600000}".formatted(sessionName))
+                .at("/session/id")
+                .asText();
+        http.ok(
+                "POST",
+                "n1",
+                api + "/locks/acquire",
                 "{\"name\": \"%s\", \"session_id\": %s}".formatted(lock, session));
     }
 

@@ -70,6 +70,7 @@ final class RoutePermissionTable {
             DISCOVER  READ           OUTAGES    GET    /v1/ui/unhealthy
             DISCOVER  READ           OUTAGES    GET    /v1/ui/overrides
             DISCOVER  READ           OUTAGES    GET    /v1/ui/overrides?namespace=$ns
+            LOCK      READ           NAMESPACES GET    /v1/ui/lock-namespaces
             HISTORY   LOOK           NAMED      GET    /v1/ui/calls?namespace=$ns&service=$service
             PUBLIC    -              NONE       GET    /health
             PUBLIC    -              NONE       GET    /livez

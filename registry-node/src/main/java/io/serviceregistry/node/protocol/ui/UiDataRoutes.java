@@ -13,6 +13,7 @@ import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
 import io.serviceregistry.node.api.incident.ClockMark;
 import io.serviceregistry.node.api.incident.IncidentScope;
 import io.serviceregistry.node.api.operation.ConsumerLister;
+import io.serviceregistry.node.api.operation.LockOperations;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.search.CatalogSearchScan;
 import io.serviceregistry.node.api.search.HealthCounts;
@@ -29,6 +30,8 @@ import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.lock.LockClaim;
+import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
@@ -50,6 +53,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,13 +95,18 @@ public final class UiDataRoutes implements HttpRoutes {
     private interface Scan {
         UiJson.Body run(AuthorizedReadView from);
 
-        /** Returns the services of which the caller must be allowed to discover at least one. */
-        default AccessScope scope() {
-            return AccessScope.ANY_SERVICE;
+        /** Returns the permission that the caller needs. The scan filters its results. */
+        default RequiredPermission permission() {
+            return RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.ANY_SERVICE);
         }
     }
 
-    private record ScopedScan(AccessScope scope, Scan scan) implements Scan {
+    private record ScopedScan(RequiredPermission permission, Scan scan) implements Scan {
+        /** Creates a scan for callers that may discover at least one service of a scope. */
+        ScopedScan(AccessScope scope, Scan scan) {
+            this(RequiredPermission.of(AccessVerb.DISCOVER, scope), scan);
+        }
+
         @Override
         public UiJson.Body run(AuthorizedReadView from) {
             return scan.run(from);
@@ -140,6 +149,7 @@ public final class UiDataRoutes implements HttpRoutes {
         route(server, "crashes", List.of(NAMESPACE, SERVICE, LIMIT), this::crashes);
         route(server, "clock", List.of(NAMESPACE, SERVICE), this::clockMarks);
         route(server, "overrides", List.of(NAMESPACE, LIMIT), this::overrides);
+        route(server, "lock-namespaces", List.of(), given -> lockNamespaces());
         serve(server, "calls", List.of(NAMESPACE, SERVICE), this::calls);
     }
 
@@ -252,6 +262,23 @@ public final class UiDataRoutes implements HttpRoutes {
                 : listOf.apply(OverrideScope::isWide);
     }
 
+    /** Lists the namespaces with a session or a lock that the caller may use. ListNamespaces requires DISCOVER. */
+    private static Scan lockNamespaces() {
+        return new ScopedScan(RequiredPermission.of(AccessVerb.LOCK, AccessScope.ANY_SERVICE), from -> {
+            LockImage locks = from.view().locks();
+            return UiJson.namespaceNames(Stream.concat(
+                            locks.openSessionsAfter(0)
+                                    .map(session -> session.spec().name()),
+                            locks.claims().values().stream().map(LockClaim::lock))
+                    .filter(name -> LockOperations.mayUse(from, name))
+                    .map(name -> name.namespace())
+                    .distinct()
+                    .sorted()
+                    .limit(MAX_ROWS)
+                    .toList());
+        });
+    }
+
     /** Needs no scan of the catalog, and so does not wait for those of other pages. */
     private CompletableFuture<HttpResponse> calls(ServiceRequestContext ctx) {
         QueryParams given = ctx.queryParams();
@@ -299,10 +326,7 @@ public final class UiDataRoutes implements HttpRoutes {
     }
 
     private CompletableFuture<HttpResponse> respond(ServiceRequestContext ctx, Scan scan) {
-        return catalog.view(
-                        HttpCallerResolver.of(ctx),
-                        ReadConsistencyParameters.LOCAL,
-                        RequiredPermission.of(AccessVerb.DISCOVER, scan.scope()))
+        return catalog.view(HttpCallerResolver.of(ctx), ReadConsistencyParameters.LOCAL, scan.permission())
                 .thenCompose(from -> submit(ctx, from, scan)
                         .thenCompose(body -> send(ctx, body.rows(), body.writer()))
                         .thenApply(response -> StalenessHeader.addTo(response, from)));

@@ -212,6 +212,13 @@ final class UiJson {
         });
     }
 
+    static Body namespaceNames(List<String> found) {
+        return body(found.size(), found, (json, names) -> {
+            json.writeFieldName("namespaces");
+            json.writeArray(names.toArray(String[]::new), 0, names.size());
+        });
+    }
+
     private static void minute(JsonGenerator json, Minute minute) throws IOException {
         json.writeNumberField("at_unix_millis", minute.startWallMillis());
         json.writeNumberField("lost", minute.lost());
