@@ -1,5 +1,4 @@
-// The REST API client. Reads go to the node that the UI is connected to. Writes go to the origin of the page, because nodes
-// reject cross-origin writes.
+// The REST API client. watch.js selects the node for the reads of a page, and write.js that for the requests of a dialog.
 import {authorization, token} from './token.js';
 
 export const ORIGIN = location.origin;
@@ -89,10 +88,10 @@ export async function getPages(origin, path) {
   return pages;
 }
 
-/** Sends a write or its dry run once, to the origin of the page, and returns the JSON response. write.js adds the retries. */
-export async function write(method, path, body) {
-  const response = await send(ORIGIN, path, {method, body, signal: AbortSignal.timeout(15_000)});
-  return response.json().catch(() => Promise.reject(unreachable(ORIGIN)));
+/** Sends a write or its dry run once, and returns the JSON response. write.js adds the retries. */
+export async function write(origin, method, path, body) {
+  const response = await send(origin, path, {method, body, signal: AbortSignal.timeout(15_000)});
+  return response.json().catch(() => Promise.reject(unreachable(origin)));
 }
 
 function unreachable(origin) {

@@ -6,7 +6,7 @@ import {refresh, startPolling} from './polling.js';
 import {parseRoute} from './route.js';
 import {startSignIn} from './sign-in.js';
 import {changed, closeWork, onChange, resetPage, state} from './state.js';
-import {openDialog, openDialogFromUrl, syncDialog} from './view/dialog.js';
+import {openDialog, syncDialog} from './view/dialog.js';
 import {shell, showsPage} from './view/shell.js';
 import {watchRoute} from './watch.js';
 
@@ -59,7 +59,6 @@ function navigate() {
   watchRoute(refresh);
   refresh();
   changed();
-  openDialogFromUrl(state.route.params);
 }
 
 const signInError = await startSignIn();

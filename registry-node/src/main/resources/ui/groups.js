@@ -15,11 +15,6 @@ export function toGroup(values, criteria = CRITERIA) {
   return Object.fromEntries(['namespace', ...criteria].map(name => [name, values[name]?.trim()]).filter(([, value]) => value));
 }
 
-/** Returns the name of a criterion that is present but blank, if there is one. `toGroup` would drop it, and so widen the group. */
-export function findBlankCriterion(values) {
-  return CRITERIA.find(name => values[name]?.trim() === '');
-}
-
 /** Converts a group to the InstanceGroup of the API. */
 export function toMessage({namespace, ...criteria}) {
   return namespace === '*' ? {...criteria, all_namespaces: true} : {...criteria, namespace};

@@ -65,10 +65,9 @@ export function toEvents({namespace, service, instance_id: id}) {
   return toWith({service: `"${service}"`, ...(id && {instance: `"${id}"`})}, 'events', namespace);
 }
 
-/** Returns the value of `state.filter` for the query parameters of a URL. If they name a dialog, they are its values, and no filters. */
+/** Returns the value of `state.filter` for the query parameters of a URL. */
 export function filterOf(params) {
-  const given = params.dialog ? {} : params;
-  const filter = Object.fromEntries(Object.entries(FILTERS).map(([name, unset]) => [name, given[PARAMETERS[name] ?? name] ?? unset]));
+  const filter = Object.fromEntries(Object.entries(FILTERS).map(([name, unset]) => [name, params[PARAMETERS[name] ?? name] ?? unset]));
   return {...filter, unhealthy: filter.unhealthy === 'true', expanded: [], historyPages: []};
 }
 

@@ -1,11 +1,46 @@
-// Sends a write with a request id, and repeats it if its response is lost. The node applies it once, and returns the first result again.
-import {ApiError, write} from './api.js';
-import {userId} from './token.js';
+// Sends a write with a request id, and repeats it if its response is lost, on another member if possible. The cluster applies it once, and
+// returns the first result again.
+import {ApiError, ORIGIN, write} from './api.js';
+import {isEnforced} from './permissions.js';
+import {originOf, state} from './state.js';
+import {token, userId} from './token.js';
+import {readableOrigins} from './watch.js';
 
 /** The pauses before the retries that need no decision of the user. */
 const RETRY_MILLIS = [250, 1_000];
 /** How long the cluster keeps a result by default. A later retry is a new request, which its own first attempt may cause to be rejected. */
 const RESULT_MILLIS = 600_000;
+
+/** When each origin last failed a request of a dialog. */
+const failedAt = new Map();
+
+/** Returns the origin for the next write: that of the page until it fails, and then the ready member that has not failed for the longest time. */
+export function writeOrigin() {
+  const origins = writableOrigins();
+  const ready = origins.filter(origin => state.members?.members.some(each => each.status?.ready && originOf(each) === origin));
+  return (ready.length > 0 ? ready : origins).toSorted((a, b) => (failedAt.get(a) ?? 0) - (failedAt.get(b) ?? 0))[0];
+}
+
+/** Returns the result of `request(origin)`, which must change nothing. Tries each node that could take the write, until one is available. */
+export async function withFailover(request) {
+  const tried = new Set();
+  for (;;) {
+    const origin = writeOrigin();
+    tried.add(origin);
+    try {
+      return await request(origin);
+    } catch (error) {
+      if (!recordIfUnavailable(origin, error) || tried.has(writeOrigin())) {
+        throw error;
+      }
+    }
+  }
+}
+
+/** Sends a request whose body makes it a dry run. */
+export function sendDryRun(method, path, body) {
+  return withFailover(origin => write(origin, method, path, body));
+}
 
 /**
  * Returns the response to a write. While the outcome stays unknown, `shouldRetry(error)` decides whether to go on, and the error has
@@ -17,13 +52,16 @@ export async function writeOnce(method, path, body, user, shouldRetry) {
   }
   const attempt = withRequestId(method, path, body);
   const sentAt = Date.now();
+  let isOpen = false;
   for (let retries = 0; ; retries++) {
+    const origin = writeOrigin();
     try {
-      return await attempt();
+      return await attempt(origin);
     } catch (error) {
-      const isOpen = mayHaveBeenApplied(error) || (retries > 0 && !isResult(error));
+      const failsOver = recordIfUnavailable(origin, error) && writeOrigin() !== origin;
+      isOpen = mayHaveBeenApplied(error) || (isOpen && !isResult(error));
       error.indeterminate = isOpen || Date.now() - sentAt > RESULT_MILLIS;
-      const retry = isOpen && await (retries < RETRY_MILLIS.length ? pause(RETRY_MILLIS[retries]) : shouldRetry(error));
+      const retry = retries < RETRY_MILLIS.length ? (isOpen || failsOver) && await pause(RETRY_MILLIS[retries]) : isOpen && await shouldRetry(error);
       if (!retry || userId() !== user) {
         throw error;
       }
@@ -31,14 +69,28 @@ export async function writeOnce(method, path, body, user, shouldRetry) {
   }
 }
 
-/** Returns a function that sends the request. Each write is its own client, so it needs no sequence and cannot discard another's result. */
+/** A member accepts a write from the page of another one only with a token that it verifies. */
+function writableOrigins() {
+  return isEnforced() && token() !== null ? readableOrigins() : [ORIGIN];
+}
+
+/** Returns true if an error means that the node is unavailable, and then makes it the last choice. */
+function recordIfUnavailable(origin, {unreachable, status}) {
+  const isUnavailable = unreachable || status === 503;
+  if (isUnavailable) {
+    failedAt.set(origin, performance.now());
+  }
+  return isUnavailable;
+}
+
+/** Returns a function that sends the request to an origin. Each write is its own client, so it needs no sequence and cannot discard another's result. */
 function withRequestId(method, path, body) {
   const id = {client_id: `ui-${crypto.getRandomValues(new BigUint64Array(2)).join('-')}`, sequence: 1};
   if (body !== undefined) {
-    return () => write(method, path, {...body, request_id: id});
+    return origin => write(origin, method, path, {...body, request_id: id});
   }
   const query = new URLSearchParams(Object.entries(id).map(([name, value]) => [`request_id.${name}`, value]));
-  return () => write(method, `${path}${path.includes('?') ? '&' : '?'}${query}`);
+  return origin => write(origin, method, `${path}${path.includes('?') ? '&' : '?'}${query}`);
 }
 
 /** A response without an outcome comes from a proxy, or from a node that had no memory for the real response. */

@@ -156,7 +156,7 @@ function nodeCells(member) {
       origin === null || origin === ORIGIN
           ? el.span(null, member.node_id)
           : el.a({href: `${origin}/ui/`, rel: 'noreferrer', title: 'Open the UI on this node'}, member.node_id),
-      origin === ORIGIN ? badge('this node', 'accent', 'This node served the page and receives its writes.') : null,
+      origin === ORIGIN ? badge('this node', 'accent', 'This node served the page.') : null,
       member.voter ? null : badge('non-voter'));
   return [node, el.td({class: 'mono dim minor'}, member.http_address || 'none')];
 }

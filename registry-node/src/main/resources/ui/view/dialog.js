@@ -1,13 +1,10 @@
-// The modal dialog that confirms every write. Writes go only to the origin of the page. If that node cannot write, the dialog links to
-// the same form on another node, with the entered values.
+// The modal dialog that confirms every write.
 import {ApiError, ORIGIN, host} from '../api.js';
 import {el} from '../dom.js';
-import {findBlankCriterion} from '../groups.js';
 import {refresh} from '../polling.js';
-import {currentWith} from '../route.js';
 import {changed, originOf, state} from '../state.js';
-import {userId} from '../token.js';
-import {writeOnce} from '../write.js';
+import {token, userId} from '../token.js';
+import {writeOnce, writeOrigin} from '../write.js';
 import {conflictView} from './conflict.js';
 import {effectView, isEffectAccepted, needsConfirmation, updateEffect} from './effect.js';
 import {inWords} from './form-errors.js';
@@ -20,8 +17,8 @@ import {WEIGHT_FORMS} from './weight-forms.js';
 
 /**
  * The forms by name. A form has the texts `title`, `text` and `action`, and the functions `subject`, `fields` (optional) and
- * `success`, which receive its values. A link to the form carries the values that are not objects. A form that does not change the catalog also
- * has the function `revision`, which returns the revision to report from the response, or null.
+ * `success`, which receive its values. A form that does not change the catalog also has the function `revision`, which
+ * returns the revision to report from the response, or null.
  *
  * `save(write, values)` sends the change with `write(method, path, body)`, which adds a request id and resolves a lost response. The change
  * must be conditional on what the form has shown. If the node rejects it, `findConflict(values, error)` returns the conflict (see
@@ -48,21 +45,6 @@ export function openDialog(name, values) {
     loading: null, loaded: !FORMS[name].load};
   state.toast = '';
   changed();
-}
-
-/** Opens the dialog that the URL names, if any, and removes it from the URL so that a reload does not open it again. */
-export function openDialogFromUrl({dialog: name, ...values}) {
-  if (Object.hasOwn(FORMS, name ?? '')) {
-    history.replaceState(null, '', currentWith(state.route.host ? {host: state.route.host} : {}));
-    // With `on` or `free`, the form shows the criteria as fields, which may still be empty.
-    const blank = name in {...OVERRIDE_FORMS, ...WEIGHT_FORMS} && !values.on && !values.free && findBlankCriterion(values);
-    if (blank) {
-      state.toast = `The link was not opened, because its ${blank} is empty.`;
-      changed();
-    } else {
-      openDialog(name, values);
-    }
-  }
 }
 
 function close() {
@@ -118,11 +100,11 @@ function formView(dialog) {
       el.div({class: 'stack'},
           subject === null ? null : el.p({class: 'mono subject'}, subject),
           el.p({class: 'dim'}, form.text),
-          error ? null : unavailableNotice(dialog),
+          error ? null : unavailableNotice(),
           conflict && conflictView(conflict, () => continueAfterConflict(dialog)),
           fields && el.div({key: dialog.edition, class: 'stack', inert: unresolved !== null}, fields)),
       effectView(dialog)),
-  error ? el.p({class: 'notice bad', role: 'alert'}, errorText(dialog, error), error.unreachable ? linkToOtherNode(dialog) : null) : null,
+  error ? el.p({class: 'notice bad', role: 'alert'}, errorText(dialog, error), error.unreachable ? linkToOtherNode() : null) : null,
   el.p({class: 'buttons'},
       el.button({type: 'button', onClick: close}, unresolved ? 'Close' : 'Cancel'),
       el.button({type: 'submit', class: dialog.preview.confirmed ? 'primary danger' : 'primary', disabled: !unresolved && !maySubmit(dialog)},
@@ -154,21 +136,20 @@ function continueAfterConflict(dialog) {
   changed();
 }
 
-/** Returns a notice if the node that served this page is known to be unreachable or not ready, and otherwise null. */
-function unavailableNotice(dialog) {
-  const member = state.members?.members.find(each => originOf(each) === ORIGIN);
+/** Returns a notice if the node for the next write is known to be unreachable or not ready, and otherwise null. */
+function unavailableNotice() {
+  const origin = writeOrigin();
+  const member = state.members?.members.find(each => originOf(each) === origin);
   const isUnreachable = member ? !member.status : state.connection.allUnreachable;
   const problem = isUnreachable ? 'is unreachable' : member?.status && !member.status.ready ? `is not ready: ${member.status.not_ready_reason}` : '';
   return problem === '' ? null : el.p({class: 'notice bad', role: 'alert'},
-      `This page sends changes to ${member?.node_id ?? host(ORIGIN)}, which ${problem}.`, linkToOtherNode(dialog));
+      `This page sends changes to ${member?.node_id ?? host(origin)}, which ${problem}.`, linkToOtherNode());
 }
 
-function linkToOtherNode({name, values}) {
-  const other = (state.members?.members ?? []).find(each => each.status?.ready && each.http_address !== '' && originOf(each) !== ORIGIN);
-  const texts = Object.fromEntries(Object.entries(values).filter(([, value]) => typeof value !== 'object'));
-  return other
-      ? [' ', el.a({href: `${originOf(other)}/ui/${currentWith({...texts, dialog: name})}`, rel: 'noreferrer'}, `Continue on ${other.node_id}`), '.']
-      : ' No other node is ready.';
+/** Without a token, writes cannot fail over. A user who has one gets no link, because the other address would need a second sign-in. */
+function linkToOtherNode() {
+  const other = state.members?.members.find(each => each.status?.ready && each.http_address !== '' && originOf(each) !== ORIGIN);
+  return other && token() === null && [' ', el.a({href: `${originOf(other)}/ui/${location.hash}`, rel: 'noreferrer'}, `Open this page on ${other.node_id}`), '.'];
 }
 
 /** Opens or closes the dialog element to match the state. While `mayShow` is false, an open dialog is hidden but keeps its values. */

@@ -110,7 +110,7 @@ function affected({effect, consumers}, isEmptied, heading, ...controls) {
       controls);
 }
 
-/** Has no name, so that it is not among the values of the form, and a link cannot set it. */
+/** Has no name, so that it is not among the values of the form, and a restored draft cannot set it. */
 function confirmation(preview) {
   return el.label({class: 'check'},
       el.input({type: 'checkbox', checked: preview.confirmed, onInput: ({target}) => Object.assign(preview, {confirmed: target.checked})}),

@@ -1,9 +1,10 @@
 // The dialog forms that extend and end self-preservation. They change exactly the services that they name, even if others enter
 // self-preservation in the meantime. dialog.js describes the structure of a form.
-import {ORIGIN, getPages, servicePath} from '../api.js';
+import {getPages, servicePath} from '../api.js';
 import {el} from '../dom.js';
 import {duration, number, plural} from '../format.js';
 import {state} from '../state.js';
+import {withFailover} from '../write.js';
 import {selectField} from './components.js';
 
 const DURATIONS = [['1800000', '30 minutes'], ['3600000', '1 hour'], ['14400000', '4 hours'], ['86400000', '24 hours']];
@@ -60,7 +61,7 @@ function subject(values) {
 async function loadHolds(values) {
   const names = new Set(namesOf(values));
   const [namespace = '', service = ''] = names.size === 1 ? values.services.split('/') : [];
-  const pages = await getPages(ORIGIN, `/v1/holds?${new URLSearchParams({namespace, service, page_size: 1000})}`);
+  const pages = await withFailover(origin => getPages(origin, `/v1/holds?${new URLSearchParams({namespace, service, page_size: 1000})}`));
   return pages.flatMap(page => page.holds).filter(each => names.has(nameOf(each)));
 }
 

@@ -1,9 +1,10 @@
 // The dialog forms that create, edit and delete keys. dialog.js describes the structure of a form. Every write is a compare-and-set, so
 // it never overwrites a change that the user has not seen.
-import {ApiError, ORIGIN, get, namespacePath} from '../api.js';
+import {ApiError, get, namespacePath} from '../api.js';
 import {el} from '../dom.js';
 import {isOwnedByApplySet} from '../ownership.js';
 import {decodeValue, fromEditable} from '../values.js';
+import {withFailover} from '../write.js';
 import {badge, field} from './components.js';
 import {exactText, hasInvisibleCharacters} from './exact-text.js';
 
@@ -104,7 +105,7 @@ function conflictFinder(ifChanged, ifDeleted) {
     if (reason !== 'CONDITION_FAILED' && reason !== 'SESSION_NOT_FOUND') {
       return null;
     }
-    const {entry: now} = await get(ORIGIN, `${keyPath(namespace)}?${new URLSearchParams({key})}`);
+    const {entry: now} = await withFailover(origin => get(origin, `${keyPath(namespace)}?${new URLSearchParams({key})}`));
     if ((now?.modified_revision ?? '0') === revision) {
       return null;
     }

@@ -1,10 +1,11 @@
 // The dialog forms that set and clear status overrides. dialog.js describes the structure of a form.
-import {ApiError, write} from '../api.js';
+import {ApiError} from '../api.js';
 import {el} from '../dom.js';
 import {duration, plural} from '../format.js';
 import {cannotOperate, fullNameOf, nameOf, toGroup, toMessage} from '../groups.js';
 import {allowedServices, missingPermission} from '../permissions.js';
 import {changed, resource, state} from '../state.js';
+import {sendDryRun} from '../write.js';
 import {actionButton, field, selectField} from './components.js';
 import {keptLifetime, noteFields, saveWithNote} from './note-fields.js';
 import {clearDryRun, condition, conditionalForm, exceptValue, shownNotice, shownOverride} from './shown-override.js';
@@ -37,7 +38,7 @@ export const OVERRIDE_FORMS = {
     subject: values => (SCOPES.has(values.on) ? null : fullNameOf(values)),
     fields: drainFields,
     onInput: followScope,
-    dryRun: {request: drainRequest, send: async request => toEffect(request, await write('POST', DRAIN_PATH, {...request, dry_run: true}))},
+    dryRun: {request: drainRequest, send: async request => toEffect(request, await sendDryRun('POST', DRAIN_PATH, {...request, dry_run: true}))},
     remedy: leaveOutButton,
     action: 'Drain',
     inputOf: path => (path.startsWith('except_services') ? 'except' : undefined),

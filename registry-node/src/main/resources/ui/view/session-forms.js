@@ -1,7 +1,8 @@
 // The dialog form that closes a session. dialog.js describes the structure of a form.
-import {ApiError, ORIGIN, get, namespacePath} from '../api.js';
+import {ApiError, get, namespacePath} from '../api.js';
 import {el} from '../dom.js';
 import {plural} from '../format.js';
+import {withFailover} from '../write.js';
 import {age} from './components.js';
 import {exactText} from './exact-text.js';
 
@@ -32,7 +33,7 @@ export function openerOf({opened_by: caller, address}) {
 
 async function findSession({namespace, id}) {
   const query = new URLSearchParams({session_id: id, with_holdings: true});
-  const {sessions} = await get(ORIGIN, `${namespacePath(namespace)}/sessions?${query}`);
+  const {sessions} = await withFailover(origin => get(origin, `${namespacePath(namespace)}/sessions?${query}`));
   return sessions.find(each => each.id === id);
 }
 

@@ -2,10 +2,11 @@
 //
 // The form value `shown` has its properties as a query string, which is empty if there is none, and `shownFor` names the group for
 // which the node has reported it.
-import {ApiError, ORIGIN, get} from '../api.js';
+import {ApiError, get} from '../api.js';
 import {el} from '../dom.js';
 import {number, plural, status} from '../format.js';
 import {fullNameOf, toMessage} from '../groups.js';
+import {withFailover} from '../write.js';
 import {defaultOwner, expiryText} from './note-fields.js';
 
 /** The properties that are also fields of a form. */
@@ -71,7 +72,7 @@ export function clearDryRun(groupOf, weight) {
 
 async function previewClear(group, weight) {
   const criteria = Object.entries(toMessage(group)).map(([name, value]) => [`group.${name}`, value]);
-  const response = await get(ORIGIN, `/v1/overrides:previewClear?${new URLSearchParams([...criteria, ['weight', weight]])}`, 15_000);
+  const response = await withFailover(origin => get(origin, `/v1/overrides:previewClear?${new URLSearchParams([...criteria, ['weight', weight]])}`, 15_000));
   return {...response, stored: response.status_override ?? response.weight_override};
 }
 

@@ -1,10 +1,11 @@
 // The dialog forms that create and revoke tokens. dialog.js describes the structure of a form.
-import {ApiError, ORIGIN, getPages} from '../api.js';
+import {ApiError, getPages} from '../api.js';
 import {el} from '../dom.js';
 import {dateTime} from '../format.js';
 import {sha256} from '../sha256.js';
 import {changed, state} from '../state.js';
 import {userId} from '../token.js';
+import {withFailover} from '../write.js';
 import {field, selectField} from './components.js';
 import {expiryView, lastUseView, rulesView} from './grant-parts.js';
 
@@ -60,7 +61,7 @@ export const TOKEN_FORMS = {
 };
 
 async function findGrant(who) {
-  const pages = await getPages(ORIGIN, '/v1/grants?page_size=100');
+  const pages = await withFailover(origin => getPages(origin, '/v1/grants?page_size=100'));
   return pages.flatMap(page => page.grants).find(each => each.who === who);
 }
 

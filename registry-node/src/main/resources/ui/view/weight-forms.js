@@ -1,9 +1,10 @@
 // The dialog forms that set and clear weights and shares. dialog.js describes the structure of a form.
-import {servicePath, write} from '../api.js';
+import {servicePath} from '../api.js';
 import {el} from '../dom.js';
 import {number, percent, plural} from '../format.js';
 import {toGroup} from '../groups.js';
 import {resource} from '../state.js';
+import {sendDryRun} from '../write.js';
 import {field} from './components.js';
 import {noteFields, saveWithNote} from './note-fields.js';
 import {clearDryRun, condition, conditionalForm, shownNotice, shownOverride} from './shown-override.js';
@@ -75,7 +76,7 @@ function shiftForm(targetOf) {
     subject,
     dryRun: {
       request: values => (targetOf(values) ? request(values) : null),
-      send: async each => toEffect(each, await shift(write, {...each, dry_run: true})),
+      send: async each => toEffect(each, await shift(sendDryRun, {...each, dry_run: true})),
     },
     inputOf: name => (name === 'share_percent' ? 'share' : undefined),
     save: (send, values, {effect, confirmed}) =>

@@ -148,16 +148,15 @@ class PagesInABrowser {
             register(other, "survivors", "s1", "\"lease\": {\"no_ttl\": true}");
             follow(page, "Services");
             assertThat(row(page, "survivors")).containsText("1 / 1");
-            // Writes go to the node that served the page, so the dialog offers to continue on another node.
+            // Without access control, only the node that served the page accepts its writes.
             follow(page, "survivors");
             page.getByLabel("Drain s1", exactly()).click();
             assertThat(page.getByRole(AriaRole.ALERT)).containsText(former + ", which is unreachable");
-            page.getByLabel("Reason").fill("kernel upgrade");
             Chromium.saveScreenshots(page, "node-gone");
             assertIsTheSameDocument(page);
             page.getByRole(AriaRole.ALERT).getByRole(AriaRole.LINK).click();
             assertThat(page).hasURL(Pattern.compile("^(?!" + nodes.http(former) + ").*/services/default/survivors$"));
-            assertThat(page.getByLabel("Reason")).hasValue("kernel upgrade");
+            page.getByLabel("Drain s1", exactly()).click();
             UiLocators.drainDespiteOutage(page);
             assertThat(row(page, "s1")).containsText("DRAINING");
         } finally {

@@ -263,7 +263,9 @@ class TrafficInABrowser {
                 1, directory, id -> InProcessCluster.QUICK_STOP, id -> earlier, "upgrading", Optional.empty())) {
             awaitLevel(old, FeatureLevel.CONDITIONAL_OVERRIDES - 1);
             ClusterHttpClient http = new ClusterHttpClient(old);
-            Page page = chromium.open(old.http("n1") + "/ui/#/overview?dialog=override&namespace=default&service=pay");
+            Page page = chromium.open(old.http("n1") + "/ui/#/overrides");
+            page.locator("header.page button").click();
+            page.locator("dialog input[name=service]").fill("pay");
             assertThat(effect(page)).containsText("Until the upgrade of the cluster is complete");
             http.ok(
                     "POST",
@@ -386,15 +388,9 @@ class TrafficInABrowser {
     }
 
     @Test
-    void aLinkWithAnEmptyHostDoesNotOfferToDrainTheService() {
-        Page page = open("overview?dialog=override&namespace=links&service=pay&host=");
-        assertThat(page.getByText("because its host is empty")).isVisible();
-        assertThat(page.locator("dialog")).isEmpty();
-    }
-
-    @Test
     void theFormOfAHostCoversAllNamespaces() {
-        Page page = open("overview?dialog=override&namespace=default&on=service");
+        Page page = open("overrides");
+        page.locator("header.page button").click();
         page.locator("select[name=on]").selectOption("host");
         assertThat(page.locator("dialog select[name=namespace]")).hasValue("*");
         page.locator("select[name=on]").selectOption("service");

@@ -110,7 +110,13 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
         }
         servers.addAll(http.build(
                 List.of(
-                        new CrossOriginPolicy(node.roster, node.tls.mode(), config.ui()),
+                        new CrossOriginPolicy(
+                                node.roster,
+                                node.tls.mode(),
+                                config.ui(),
+                                () -> node.auth
+                                        .effectiveAccess(node.admission.view())
+                                        .enforced()),
                         new MemoryLimitedRequests(node.admission, node.threads.bodies()),
                         new MemoryLimitedResponses(node.responses),
                         new ResponseCompression(node.threads.compression())),

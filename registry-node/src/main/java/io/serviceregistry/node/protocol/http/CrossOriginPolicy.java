@@ -17,10 +17,13 @@ import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.config.value.TrustedProxies;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Writes</b> are accepted only from this node's own origin, with a host that is safe from DNS rebinding: an IP address,
  *       {@code localhost}, or the host of a member. They are also accepted from the origins in {@code ui.origins}, whatever the
  *       {@code Host} header, which a proxy may rewrite. Writes from other origins are rejected without being parsed.
+ *   <li><b>Writes with a token</b> to {@code /v1/} are also accepted from the origins of all members, if access control is enforced. The token is
+ *       then verified, so a server that has taken over a member's address cannot use a visitor's browser to write as {@code anonymous}.
  *   <li><b>Reads</b> of {@code /v1/} are allowed for the origins of all members, so that the web UI keeps working if its node fails. The
  *       browser withholds the response from any other origin.
  *   <li><b>DNS rebinding</b> makes this node part of a page's own origin, so that its reads have no {@code Origin}. A browser may therefore
@@ -40,17 +45,31 @@ import org.jspecify.annotations.Nullable;
  *       name against a certificate. Credentials make no exception, because a page can invent some, and an open cluster may ignore them.
  * </ul>
  *
- * <p>A read with a token needs a preflight request. No other preflight succeeds, and browser cookies and certificates are never allowed.
+ * <p>A member's request with a token needs a preflight request. No other preflight succeeds, and browser cookies and certificates are never allowed.
+ *
+ * @param accessEnforced returns true if this node currently rejects invalid tokens
  */
-public record CrossOriginPolicy(ClusterTopology cluster, NodeTlsMode mode, WebUiConfig ui) implements HttpRoutes {
+public record CrossOriginPolicy(
+        ClusterTopology cluster, NodeTlsMode mode, WebUiConfig ui, BooleanSupplier accessEnforced)
+        implements HttpRoutes {
     private static final Set<HttpMethod> SAFE_METHODS =
             Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS, HttpMethod.TRACE);
+
+    /** The methods with which the page of another member may write. */
+    private static final List<String> WRITE_METHODS = List.of("POST", "PUT", "PATCH", "DELETE");
+
+    private static final Pattern BEARER_TOKEN = Pattern.compile("Bearer +\\S+", Pattern.CASE_INSENSITIVE);
 
     /**
      * Time for which browsers may cache a CORS preflight, instead of their default of 5 s. A removed member gains nothing from it, because
      * every response checks the origin again.
      */
     private static final int PREFLIGHT_SECONDS = 600;
+
+    /** Creates a policy that accepts no writes from the pages of other members. */
+    public CrossOriginPolicy(ClusterTopology cluster, NodeTlsMode mode, WebUiConfig ui) {
+        this(cluster, mode, ui, () -> false);
+    }
 
     @Override
     public void addTo(ServerBuilder server) {
@@ -61,10 +80,13 @@ public record CrossOriginPolicy(ClusterTopology cluster, NodeTlsMode mode, WebUi
         String origin = request.headers().get(HttpHeaderNames.ORIGIN);
         if (ctx.path().startsWith("/v1/")) {
             ctx.addAdditionalResponseHeader(HttpHeaderNames.VARY, HttpHeaderNames.ORIGIN);
-            if (origin != null && isReadOrPreflight(request) && isMember(lower(origin))) {
+            if (origin != null && isAllowedForMembers(request) && isMember(lower(origin))) {
                 ctx.setAdditionalResponseHeader(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, origin);
                 if (request.method() == HttpMethod.OPTIONS) {
-                    return preflightResponse();
+                    return preflightResponse(request);
+                }
+                if (request.method() != HttpMethod.GET) {
+                    return path.serve(ctx, request);
                 }
             }
         }
@@ -96,16 +118,33 @@ public record CrossOriginPolicy(ClusterTopology cluster, NodeTlsMode mode, WebUi
         return new ProblemDetails(HttpStatus.FORBIDDEN, "FOREIGN_ORIGIN", detail, outcome).toHttpResponse();
     }
 
-    private static boolean isReadOrPreflight(HttpRequest request) {
-        return request.method() == HttpMethod.GET
-                || (request.method() == HttpMethod.OPTIONS
-                        && request.headers().contains(HttpHeaderNames.ACCESS_CONTROL_REQUEST_METHOD, "GET"));
+    private boolean isAllowedForMembers(HttpRequest request) {
+        boolean isPreflight = request.method() == HttpMethod.OPTIONS;
+        String method =
+                isPreflight ? requestedMethod(request) : request.method().name();
+        return method.equals("GET")
+                || (WRITE_METHODS.contains(method)
+                        && (isPreflight || hasToken(request))
+                        && accessEnforced.getAsBoolean());
     }
 
-    private static HttpResponse preflightResponse() {
+    private static String requestedMethod(HttpRequest preflight) {
+        return preflight.headers().get(HttpHeaderNames.ACCESS_CONTROL_REQUEST_METHOD, "");
+    }
+
+    private static boolean hasToken(HttpRequest request) {
+        return BEARER_TOKEN
+                .matcher(request.headers().get(HttpHeaderNames.AUTHORIZATION, ""))
+                .matches();
+    }
+
+    private static HttpResponse preflightResponse(HttpRequest preflight) {
+        String method = requestedMethod(preflight);
         return HttpResponse.of(ResponseHeaders.builder(HttpStatus.NO_CONTENT)
-                .add(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, "GET")
-                .add(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, "authorization")
+                .add(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, method)
+                .add(
+                        HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS,
+                        method.equals("GET") ? "authorization" : "authorization, content-type")
                 .addInt(HttpHeaderNames.ACCESS_CONTROL_MAX_AGE, PREFLIGHT_SECONDS)
                 .build());
     }

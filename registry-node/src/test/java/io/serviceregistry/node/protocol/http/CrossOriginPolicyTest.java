@@ -16,6 +16,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,12 +34,14 @@ class CrossOriginPolicyTest {
                     .ui());
 
     private final AtomicInteger changes = new AtomicInteger();
+    private final AtomicBoolean enforced = new AtomicBoolean();
     private HttpServerFixture http;
 
     @BeforeEach
     void open() throws Exception {
         http = HttpServerFixture.open(unused -> server -> {
-            POLICY.addTo(server);
+            new CrossOriginPolicy(POLICY.cluster(), POLICY.mode(), POLICY.ui(), enforced::get).addTo(server);
+            server.route().post("/v1/grants").build((ctx, request) -> HttpResponse.of("written"));
             server.route().get("/v1/status").build((ctx, request) -> HttpResponse.of("read"));
             server.route().get("/v1/gone").build((ctx, request) -> HttpResponse.of(HttpStatus.NOT_FOUND));
             server.route().get("/metrics").build((ctx, request) -> HttpResponse.of("read"));
@@ -228,6 +231,46 @@ class CrossOriginPolicyTest {
         var response = http.send(preflight(origin, method, path));
         assertThat(response.statusCode()).isIn(403, 405);
         assertThat(response.headers().map().keySet()).noneMatch(name -> name.startsWith("access-control-"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // origin, path, Authorization, whether access control is enforced, whether the write is allowed
+        "http://registry-4, /v1/grants, Bearer reg_a_b, true, true",
+        "http://registry-4, /v1/grants, Bearer reg_a_b, false, false",
+        "http://registry-4, /v1/grants, , true, false",
+        "http://registry-4, /v1/grants, '', true, false",
+        "http://registry-4, /v1/grants, Bearer, true, false",
+        "http://registry-4, /v1/grants, Basic YTpi, true, false",
+        "http://registry-4, /register, Bearer reg_a_b, true, false",
+        "http://registry-4:8080, /v1/grants, Bearer reg_a_b, true, false",
+        "http://evil.example, /v1/grants, Bearer reg_a_b, true, false",
+        "null, /v1/grants, Bearer reg_a_b, true, false",
+    })
+    void acceptsAWriteFromAnotherMemberOnlyWithATokenThatWillBeVerified(
+            String origin, String path, String authorization, boolean isEnforced, boolean allowed) throws Exception {
+        enforced.set(isEnforced);
+        var request = http.request(path).header("origin", origin).POST(BodyPublishers.noBody());
+        var response = http.send(authorization == null ? request : request.header("authorization", authorization));
+
+        assertThat(response.statusCode()).isEqualTo(allowed ? 200 : 403);
+        assertThat(response.headers().firstValue("access-control-allow-origin"))
+                .isEqualTo(allowed ? Optional.of(origin) : Optional.empty());
+    }
+
+    @Test
+    void allowsPreflightForWriteOnlyFromMemberOriginIfAccessControlIsEnforced() throws Exception {
+        enforced.set(true);
+
+        assertThat(http.send(preflight("http://registry-4", "DELETE", "/v1/grants"))
+                        .headers()
+                        .map())
+                .containsEntry("access-control-allow-methods", List.of("DELETE"))
+                .containsEntry("access-control-allow-headers", List.of("authorization, content-type"))
+                .doesNotContainKey("access-control-allow-credentials");
+        assertThat(http.send(preflight("http://evil.example", "DELETE", "/v1/grants"))
+                        .statusCode())
+                .isIn(403, 405);
     }
 
     private HttpRequest.Builder preflight(String origin, String method, String path) {
