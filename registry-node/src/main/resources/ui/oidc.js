@@ -54,10 +54,10 @@ export function refreshTokens(refreshToken) {
       .catch(failure => failure.cause === 'invalid_scope' ? requestTokens(grant) : Promise.reject(failure));
 }
 
-/** Returns the URL that ends the session at the provider, or null if the provider has none. */
-export async function logoutUrl(idToken) {
+/** Returns the URL that ends the session at the provider, or null if the provider has none. With `shouldReturn`, it redirects to this page. */
+export async function logoutUrl(idToken, shouldReturn) {
   const endpoint = (await discover()).end_session_endpoint;
-  return endpoint ? withQuery(endpoint, {id_token_hint: idToken, client_id: OIDC.clientId, post_logout_redirect_uri: REDIRECT_URI}) : null;
+  return endpoint ? withQuery(endpoint, {id_token_hint: idToken, client_id: OIDC.clientId, ...(shouldReturn && {post_logout_redirect_uri: REDIRECT_URI})}) : null;
 }
 
 /**

@@ -1,19 +1,17 @@
 // Signs the user in and out, renews the token, and shares it with the other open tabs of this origin.
+import {ORIGIN, send} from './api.js';
 import {discardDraft, keepDraft, storeDraft} from './drafts.js';
+import {responds, signOutAt} from './member-sign-out.js';
 import {authorizationUrl, completeAuthorization, logoutUrl, refreshTokens} from './oidc.js';
 import {refresh} from './polling.js';
 import {OIDC} from './settings.js';
 import {changed, closeWork, resetCaller, state} from './state.js';
-import {credentials, dropIfSignedOut, recordSignOut, storeCredentials, userId} from './token.js';
+import {RESUME_KEY, announceSignOut, credentials, hasMissedSignOut, storeCredentials, storeMissedMembers, tabs, userId} from './token.js';
 import {watchRoute} from './watch.js';
 
-/** Present in localStorage if the provider probably has a session. Each attempt to use that removes it, so redirects cannot loop. */
-const RESUME_KEY = 'singleSignOn';
 /** Also the time that other tabs have to respond before a new tab goes to the provider. */
 const TICK_MILLIS = 500;
 const RETRY_MILLIS = 10_000;
-
-const tabs = new BroadcastChannel('credentials');
 
 /** Neither stored nor shared: a provider that rotates refresh tokens ends the session if two tabs use the same one. */
 let refreshToken = null;
@@ -22,7 +20,9 @@ let isLeaving = false;
 
 /** Completes a sign-in if the provider has redirected to this page. Must finish before the route is read. Returns an error message or ''. */
 export async function startSignIn() {
-  dropIfSignedOut();
+  if (hasMissedSignOut()) {
+    storeCredentials(null);
+  }
   let error = '';
   try {
     const tokens = await completeAuthorization();
@@ -34,6 +34,7 @@ export async function startSignIn() {
     error = credentials() === null ? failure.message : '';
   }
   tabs.onmessage = onMessage;
+  window.addEventListener('pageshow', event => event.persisted && onRestored());
   if (credentials() === null) {
     tabs.postMessage({wanted: true});
   }
@@ -45,8 +46,8 @@ export async function startSignIn() {
 
 export function signInWithToken(token) {
   localStorage.removeItem(RESUME_KEY);
-  tabs.postMessage({next: token && {token}});
-  adopt(token && {token});
+  tabs.postMessage({next: {token}});
+  adopt({token});
 }
 
 /** Goes to the provider, which returns to the current page. Its open dialog and new token are restored then. */
@@ -62,18 +63,41 @@ export async function signInWithProvider(silent) {
   }
 }
 
+/** Signs out at this origin, then at those of the other members, and then at the identity provider. */
 export async function signOut() {
   const {idToken} = credentials();
-  recordSignOut();
-  signInWithToken(null);
+  const members = findMembers();
+  state.signingOut = true;
+  announceSignOut();
+  adopt(null);
+  storeMissedMembers(await signOutAt(await members));
   try {
-    const url = idToken && await logoutUrl(idToken);
+    const url = idToken && await logoutUrl(idToken, await responds(ORIGIN));
     if (url) {
       location.assign(url);
+      return;
     }
   } catch (error) {
     showError(`You are signed out of the registry, but not of the identity provider. ${error.message}`);
   }
+  state.signingOut = false;
+  changed();
+}
+
+/** Returns the members. If the page has not loaded them yet, it requests them with the token that is stored at the time of the call. */
+async function findMembers() {
+  const list = state.members
+      ?? await send(state.connection.origin, '/v1/members', {signal: AbortSignal.timeout(5_000)}).then(response => response.json()).catch(() => null);
+  return list?.members ?? [];
+}
+
+/** Handles a return to this page from the back-forward cache, in which it received no messages. */
+function onRestored() {
+  state.signingOut = false;
+  if (hasMissedSignOut()) {
+    adopt(null);
+  }
+  changed();
 }
 
 /** Returns true if the page is about to sign in without the user's help. */

@@ -19,6 +19,8 @@ export const state = {
   authError: null,
   /** {error} while the sign-in form is open. */
   signIn: null,
+  /** True while a sign-out is on its way to the other members and the identity provider. */
+  signingOut: false,
   /** The watched instances. Null until the first snapshot is complete. */
   catalog: null,
   /** The rows of the events page, newest first. Null until they are loaded. */

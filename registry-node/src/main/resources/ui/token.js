@@ -2,6 +2,13 @@
 
 const KEY = 'credentials';
 const SIGNED_OUT_KEY = 'signedOutAt';
+const MISSED_KEY = 'missedBySignOut';
+
+/** Present in localStorage if the provider probably has a session. Each attempt to use that removes it, so redirects cannot loop. */
+export const RESUME_KEY = 'singleSignOn';
+
+/** The channel to the other tabs of this origin. */
+export const tabs = new BroadcastChannel('credentials');
 
 /** Leaves room for the other headers within a node's limit of 32 KiB. */
 export const MAX_TOKEN_LENGTH = 30_000;
@@ -26,24 +33,32 @@ export function storeCredentials(next) {
   if (next === null) {
     sessionStorage.removeItem(KEY);
   } else {
+    sessionStorage.removeItem(MISSED_KEY);
     sessionStorage.setItem(KEY, JSON.stringify({...next, storedAt: Date.now()}));
   }
 }
 
-/** Records a sign-out for the tabs that cannot receive a message now, such as closed ones that are restored later. */
-export function recordSignOut() {
+/** Signs out the other tabs of this origin, including those that cannot receive a message now, such as closed ones that are restored later. */
+export function announceSignOut() {
   localStorage.setItem(SIGNED_OUT_KEY, String(Date.now()));
+  localStorage.removeItem(RESUME_KEY);
+  tabs.postMessage({next: null});
 }
 
-/** Returns true if the user has signed out at this origin within the last minute, and not in again. */
-export function hasJustSignedOut() {
-  return token() === null && Date.now() - Number(localStorage.getItem(SIGNED_OUT_KEY)) < 60_000;
+/** Returns true if the stored credentials predate a sign-out. */
+export function hasMissedSignOut() {
+  return credentials()?.storedAt <= Number(localStorage.getItem(SIGNED_OUT_KEY));
 }
 
-export function dropIfSignedOut() {
-  if (credentials()?.storedAt <= Number(localStorage.getItem(SIGNED_OUT_KEY))) {
-    storeCredentials(null);
+/** Keeps the members that a sign-out did not reach until the next sign-in, also across a visit to the identity provider. */
+export function storeMissedMembers(members) {
+  if (members.length > 0) {
+    sessionStorage.setItem(MISSED_KEY, JSON.stringify(members));
   }
+}
+
+export function missedMembers() {
+  return JSON.parse(sessionStorage.getItem(MISSED_KEY)) ?? [];
 }
 
 /** Returns the Authorization header for a node. A page that was loaded over HTTPS never sends the token in plaintext. */

@@ -42,7 +42,7 @@ export function readableOrigins() {
 }
 
 /** A Content-Security-Policy cannot list IPv6 addresses or host names with underscores, so the browser blocks requests to them. */
-function isAllowedByPolicy(origin) {
+export function isAllowedByPolicy(origin) {
   return /^https?:\/\/[a-z0-9.-]+(:\d+)?$/.test(origin);
 }
 

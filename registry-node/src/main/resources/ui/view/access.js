@@ -1,17 +1,16 @@
 // The sign-in form, and the notices that explain missing permissions.
-import {ORIGIN} from '../api.js';
 import {el} from '../dom.js';
 import {allowedServices, callerName, discoverScopes, impliedNamespace, isEnforced, mayDiscover, missingPermission, rulesWith} from '../permissions.js';
 import {to} from '../route.js';
 import {OIDC} from '../settings.js';
 import {isResuming, signInWithProvider, signInWithToken, signOut} from '../sign-in.js';
-import {changed, hasLoaded, originOf, state} from '../state.js';
-import {MAX_TOKEN_LENGTH, credentials, hasJustSignedOut, parseToken, token} from '../token.js';
+import {changed, hasLoaded, state} from '../state.js';
+import {MAX_TOKEN_LENGTH, credentials, missedMembers, parseToken, token} from '../token.js';
 import {field} from './components.js';
 
 /** Returns true if the sign-in form replaces the page. */
 export function isSigningIn() {
-  return state.authError !== null || state.signIn !== null || isResuming();
+  return state.authError !== null || state.signIn !== null || state.signingOut || isResuming();
 }
 
 /** Returns true if the node has accepted the token, but no grant applies to its user. */
@@ -28,8 +27,8 @@ export function signInStatus() {
 }
 
 export function signInPage() {
-  if (isResuming()) {
-    return el.p({key: 'resuming', class: 'loading'}, 'Signing in…');
+  if (state.signingOut || isResuming()) {
+    return el.p({key: 'waiting', class: 'loading'}, state.signingOut ? 'Signing out…' : 'Signing in…');
   }
   const error = state.signIn?.error || (token() !== null && withClaimHint(state.authError?.text));
   return el.form({key: 'sign-in', class: 'card sign-in', onSubmit: submit},
@@ -108,12 +107,11 @@ export function userMenu() {
   return (isEnforced() || OIDC !== null) && !isSigningIn() ? el.p({class: 'caller'}, el.span({class: 'mono'}, callerName()), signInButton()) : null;
 }
 
-/** Returns a notice after a sign-out, which cannot reach the tabs of other nodes because browsers isolate origins. Otherwise returns null. */
-export function signedOutNotice() {
-  const others = state.members?.members.filter(each => each.http_address !== '' && originOf(each) !== ORIGIN);
-  return hasJustSignedOut() && others?.length !== 0 ? el.p({class: 'notice info signed-out'},
-      `You are signed out at ${location.host}. If you also signed in at the address of another node, sign out there too`,
-      others?.map((each, i) => [i === 0 ? ': ' : ', ', el.a({href: `${originOf(each)}/ui/`, rel: 'noreferrer'}, each.node_id)]), '.') : null;
+/** Returns a notice if the last sign-out did not reach the addresses of some members, and otherwise null. */
+export function missedMembersNotice() {
+  const links = missedMembers().map(({id, url}, i) => [i > 0 && ', ', el.a({href: url, target: '_blank', rel: 'noreferrer'}, id)]);
+  return links.length === 0 ? null : el.p({class: 'notice warn signed-out'},
+      'The sign-out did not reach ', links, '. If you also signed in there, close those tabs, or follow the link once the node responds.');
 }
 
 /** Returns a notice if the user lacks a permission on a service or in the current namespace, and otherwise null. */

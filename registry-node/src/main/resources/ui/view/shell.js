@@ -7,7 +7,7 @@ import {dataAge, isStale, outage} from '../quorum.js';
 import {to} from '../route.js';
 import {changed, homeOf, originOf, state} from '../state.js';
 import {canFailOver} from '../watch.js';
-import {isSigningIn, namespaceAdvice, signInPage, signInStatus, signedOutNotice, userMenu} from './access.js';
+import {isSigningIn, missedMembersNotice, namespaceAdvice, signInPage, signInStatus, userMenu} from './access.js';
 import {historyPage} from './change-history.js';
 import {clusterPage} from './cluster.js';
 import {empty} from './components.js';
@@ -67,7 +67,7 @@ export function shell() {
           userMenu(),
           timeZoneButton(),
           themeButton()),
-      el.main({id: 'main', tabindex: -1}, signedOutNotice(), isSigningIn() ? signInPage() : isStatusKnown() ? [
+      el.main({id: 'main', tabindex: -1}, missedMembersNotice(), isSigningIn() ? signInPage() : isStatusKnown() ? [
         problem ? outageNotice(problem) : warnings(),
         mirrorWarning(),
         NAMESPACE_PAGES.includes(state.route.page) && homeOf(state.route.namespace) ? foreignNamespacePage() : PAGES[state.route.page](),

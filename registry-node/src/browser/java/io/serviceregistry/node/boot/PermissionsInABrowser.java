@@ -6,30 +6,17 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
-import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
-import io.serviceregistry.internal.port.FreePorts;
-import io.serviceregistry.node.testkit.NodeConfigs;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -43,14 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("browser")
 class PermissionsInABrowser {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final List<String> HOSTS = List.of("[::1]", "[::1]", "127.0.0.1");
-    private static final String OPERATOR = "reg_root_" + "1".repeat(64);
+    private static final String OPERATOR = MultiHostCluster.OPERATOR;
     private static final String READER = "reg_reader_" + "2".repeat(64);
 
-    private final List<Integer> ports = FreePorts.find(4 * HOSTS.size());
-    private final List<Node> nodes = new ArrayList<>();
-    private final List<String> faults = new CopyOnWriteArrayList<>();
-    private final HttpClient client = HttpClient.newHttpClient();
+    private MultiHostCluster nodes;
 
     @TempDir
     private Path directory;
@@ -61,10 +44,7 @@ class PermissionsInABrowser {
                 .as("IPv6 on this machine")
                 .isNotNull();
         PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT.toMillis());
-        Files.writeString(directory.resolve("operators"), "root " + hash(OPERATOR));
-        for (FutureTask<Node> start : List.of(launch("n1"), launch("n2"), launch("n3"))) {
-            nodes.add(start.get());
-        }
+        nodes = new MultiHostCluster(directory, "[::1]", "[::1]", "127.0.0.1");
         grant("pay*", hash(READER));
         register("payments");
         register("vault");
@@ -72,14 +52,15 @@ class PermissionsInABrowser {
 
     @AfterEach
     void stop() {
-        nodes.forEach(Node::stop);
-        assertThat(faults).isEmpty();
+        if (nodes != null) { // null without IPv6
+            nodes.close();
+        }
     }
 
     @Test
     void showsWhatATokenPermitsAndExplainsMissingPermissions() throws Exception {
         try (Chromium chromium = new Chromium()) {
-            Page page = chromium.open("http://" + address(0, 0) + "/ui/");
+            Page page = chromium.open(nodes.http("n1") + "/ui/");
             signsIn(page);
             explainsMissingPermissions(page);
             followsPermissionChangesAfterFailover(page);
@@ -130,13 +111,13 @@ class PermissionsInABrowser {
 
     private void followsPermissionChangesAfterFailover(Page page) {
         go(page, "services");
-        nodes.remove(0).stop();
+        nodes.stop("n1");
         assertThat(page.locator(".connection")).containsText("Live from n3");
         register("payouts");
         assertThat(page.locator(TBODY + " th")).hasText(new String[] {"payments", "payouts"});
         grant("vault", "");
         assertThat(page.locator(TBODY + " th")).hasText(new String[] {"vault"});
-        post("/v1/grants:revoke", "{\"who\": \"token:reader\"}");
+        nodes.post("/v1/grants:revoke", "{\"who\": \"token:reader\"}");
         assertThat(page.locator("h1")).hasText("Sign in");
     }
 
@@ -150,7 +131,7 @@ class PermissionsInABrowser {
         assertThat(page.locator(TBODY + " tr")).hasCount(3);
         page.locator(".caller button").click();
         assertThat(page.locator("h1")).hasText("Sign in");
-        assertThat(page.locator(".signed-out")).containsText("sign out there too: n2, n3.");
+        assertThat(page.locator(".signed-out")).hasCount(0);
         assertThat(
                         page.evaluate(
                                 "sessionStorage.length + Object.keys(localStorage).filter(key => key !== 'signedOutAt').length + document.cookie.length"))
@@ -193,7 +174,7 @@ class PermissionsInABrowser {
     }
 
     private void grant(String verb, String namespace, String service, String hash) {
-        post("/v1/grants", """
+        nodes.post("/v1/grants", """
                 {"who": "token:reader", "rules": [{"verbs": ["%s"], "namespace": "%s", "service": "%s"}], "token_hash": "%s"}""".formatted(verb, namespace, service, hash));
     }
 
@@ -202,44 +183,8 @@ class PermissionsInABrowser {
     }
 
     private void register(String namespace, String service) {
-        post("/v1/namespaces/" + namespace + "/services/" + service + "/instances", """
+        nodes.post("/v1/namespaces/" + namespace + "/services/" + service + "/instances", """
                 {"instance": {"key": {"instance_id": "i1"}, "lease": {"no_ttl": true}}}""");
-    }
-
-    /** Sends a request as the operator, retrying until the cluster has a leader and supports grants. */
-    private void post(String path, String body) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address(2, 0) + path))
-                .header("authorization", "Bearer " + OPERATOR)
-                .POST(BodyPublishers.ofString(body))
-                .build();
-        await().atMost(TIMEOUT).untilAsserted(() -> {
-            HttpResponse<String> response = client.send(request, BodyHandlers.ofString());
-            assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        });
-    }
-
-    /** Starts a node on a separate thread, because the nodes of a new cluster wait for each other. */
-    private FutureTask<Node> launch(String id) {
-        String yaml = """
-                cluster: {id: test, members: [%s, %s, %s]}
-                node: {id: %s, data-dir: "%s"}
-                auth: {mode: closed, operators: "%s"}
-                stop: {drain: 100ms, leadership: 500ms}
-                """.formatted(
-                        member(0), member(1), member(2), id, directory.resolve(id), directory.resolve("operators"));
-        FutureTask<Node> start = new FutureTask<>(
-                () -> Node.start(NodeConfigs.disposable(yaml), (kind, what, cause) -> faults.add(what)));
-        new Thread(start).start();
-        return start;
-    }
-
-    private String member(int node) {
-        return "{id: n%d, http: '%s', grpc: '%s', peer: '%s', raft: '%s'}"
-                .formatted(node + 1, address(node, 0), address(node, 1), address(node, 2), address(node, 3));
-    }
-
-    private String address(int node, int port) {
-        return HOSTS.get(node) + ':' + ports.get(4 * node + port);
     }
 
     private static String hash(String token) throws Exception {

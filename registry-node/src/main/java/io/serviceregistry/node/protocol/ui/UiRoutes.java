@@ -24,6 +24,7 @@ public final class UiRoutes implements HttpRoutes {
     /** All files of the web UI. A test checks this list against the resource directory. */
     static final List<String> FILES = List.of(
             INDEX,
+            "signed-out.html",
             "style.css",
             "icon.svg",
             "api.js",
@@ -37,6 +38,7 @@ public final class UiRoutes implements HttpRoutes {
             "groups.js",
             "health.js",
             "history.js",
+            "member-sign-out.js",
             "oidc.js",
             "ownership.js",
             "permissions.js",
@@ -46,6 +48,7 @@ public final class UiRoutes implements HttpRoutes {
             "sha256.js",
             "shares.js",
             "sign-in.js",
+            "signed-out.js",
             "sse.js",
             "state.js",
             "theme.js",

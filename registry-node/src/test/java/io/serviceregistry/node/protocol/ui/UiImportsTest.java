@@ -23,6 +23,7 @@ class UiImportsTest {
     void everyModuleIsReachableWithoutACycle() {
         Set<String> visited = new LinkedHashSet<>(List.of(SETTINGS));
         visit("app.js", new ArrayList<>(), visited);
+        visit("signed-out.js", new ArrayList<>(), visited);
         visit("theme.js", new ArrayList<>(), visited);
 
         assertThat(visited)
