@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +52,8 @@ public record ClientConfig(
     }
 
     static Duration defaultAttempt(Duration callDeadline) {
-        Duration share = callDeadline.dividedBy(ATTEMPTS_IN_DEADLINE);
+        // Duration.dividedBy would initialize BigDecimal, which takes 30 ms in a new JVM.
+        Duration share = Duration.ofNanos(TimeUnit.NANOSECONDS.convert(callDeadline) / ATTEMPTS_IN_DEADLINE);
         Duration atLeast = share.toMillis() > 0 ? share : callDeadline;
         return atLeast.compareTo(LONGEST_DEFAULT_ATTEMPT) < 0 ? atLeast : LONGEST_DEFAULT_ATTEMPT;
     }
