@@ -208,14 +208,18 @@ node_environment() {
 # registryctl_flags [ARGUMENT...]: sets flags for registryctl. Short runs and a small heap need neither C2 nor a concurrent collector.
 registryctl_flags() {
   common_flags
-  user_sets "$SETS_INITIAL_HEAP" || flags+=(-Xms16m)
+  user_sets "$SETS_INITIAL_HEAP|$SETS_YOUNG_SIZE" || flags+=(-Xms16m)
   user_sets "$SETS_COLLECTOR" || flags+=(-XX:+UseSerialGC)
   # Both pools would grow with the number of processors.
   default -XX:CICompilerCount=2 -Djava.util.concurrent.ForkJoinPool.common.parallelism=8
   user_sets "$SETS_COMPILER" || flags+=(-XX:TieredStopAtLevel=1)
   # With the usual thresholds, a call spends nearly a third of its CPU time on compiling code that will not run again.
   # A command that keeps working would stay interpreted for hours. An operand with such a name only forfeits the saving.
-  [[ " $* " =~ \ (agent|kubernetes|template|top|watch)\  ]] || default -XX:CompileThresholdScaling=10
+  [[ ! " $* " =~ \ (agent|kubernetes|template|top|watch)\  ]] || return 0
+  default -XX:CompileThresholdScaling=10
+  # For the same reason, do not compile what was hot in the archive's training run, or generate a class for each reflective call.
+  internal_default Diagnostic -XX:-AOTReplayTraining
+  default -Djdk.reflect.useNativeAccessorOnly=true
 }
 
 # describe_files FILE...: prints the name, size and modification time of each file that exists, by GNU or BSD stat.
@@ -226,7 +230,7 @@ describe_files() {
   esac 2>/dev/null || true
 }
 
-# describe_inputs LIB [ARCHIVE]: describes the JDK and the jars that an archive depends on, and then the archive itself.
+# describe_inputs LIB [FILE...]: describes the JDK and the jars that an archive depends on, and then the files of the archive.
 describe_inputs() (
   cd -P "$1" >/dev/null || return 0
   list_jars "$PWD"
@@ -236,6 +240,7 @@ describe_inputs() (
 # archive_paths PROGRAM LIB: sets installed_archive, beside the jars, and cached_archive, for users who cannot write there.
 archive_paths() {
   local cache=${CACHE_DIRECTORY:-${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/service-registry}
+  [[ $cache == /* ]] || cache=$PWD/$cache
   installed_archive=${2%/*}/$1-$java_release.jsa
   cached_archive=${cache%%:*}/${2//\//_}-$java_release.jsa
 }
@@ -246,23 +251,28 @@ find_archive() {
   local recorded
   archive_paths "$1" "$2"
   for archive in "$installed_archive" "$cached_archive"; do
-    [[ -r $archive && -r $archive.inputs ]] || continue
-    [[ $archive == "$installed_archive" || -O $archive ]] || continue # an archive is code: do not run another user's
+    [[ -r $archive && -r $archive.inputs && ($1 == node || -r $archive.jar) ]] || continue
+    # An archive is code: do not run another user's.
+    [[ $archive == "$installed_archive" || (-O $archive && ($1 == node || -O $archive.jar)) ]] || continue
     IFS= read -r -d '' recorded <"$archive.inputs" || true
-    [ "$recorded" != "$(describe_inputs "$2" "$archive")" ] || return 0
+    [ "$recorded" != "$(describe_inputs "$2" "$archive" "$archive.jar")" ] || return 0
   done
   return 1
 }
 
-# use_archive PROGRAM LIB: adds the flags for the class archive. If there is none, creates it in the background for the next start.
+# use_archive PROGRAM LIB: sets flags and class_path for the class archive. If there is none, creates it in the background.
 use_archive() {
   if [ "${REGISTRY_CLASS_ARCHIVE:-}" = off ] || user_sets "$SETS_ARCHIVE|$TRANSFORMS_CLASSES"; then
     return 0
+  elif [ "$1" = registryctl ] && user_sets "$SETS_YOUNG_SIZE|-Xms[0-3][mM]"; then
+    return 0 # with the serial collector, the JVM fails unless the archive's objects fit into the initial old generation
   elif ! find_archive "$1" "$2"; then
     ("$jvm_bin/class-archive" --background "$1" "$java" </dev/null >/dev/null 2>&1 &)
     return 0
   fi
-  if [ "$1" = node ]; then flags+=(-XX:AOTCache="$archive"); else flags+=(-XX:SharedArchiveFile="$archive"); fi
+  flags+=(-XX:AOTCache="$archive")
+  # shellcheck disable=SC2034 # for the launchers
+  [ "$1" = node ] || class_path=$archive.jar
   # Java 25 would run cached machine code even on a CPU that lacks the instructions of the machine that built the image.
   internal_default Diagnostic -XX:-AOTAdapterCaching
   # Mapped at its own address, the archive needs no relocation: its pages stay clean, and the processes of a machine share them.

@@ -7,8 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Runs common commands so that {@code bin/class-archive} can record their classes in a class data sharing (CDS) archive. Writes only to the
- * working directory.
+ * Runs common commands so that {@code bin/class-archive} can record their classes in an AOT cache. Writes only to the working directory.
  */
 final class CliCdsTrainingRun {
     private static final List<String> COMMANDS = List.of(

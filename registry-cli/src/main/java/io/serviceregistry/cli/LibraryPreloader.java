@@ -4,11 +4,15 @@ import io.grpc.LoadBalancerRegistry;
 import io.grpc.NameResolverRegistry;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.DefaultChannelId;
+import io.serviceregistry.client.internal.DependencyCheck;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import io.serviceregistry.proto.v1.Types;
+import java.text.DecimalFormatSymbols;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
@@ -47,7 +51,10 @@ final class LibraryPreloader {
                         UUID::randomUUID,
                         NameResolverRegistry::getDefaultRegistry,
                         LoadBalancerRegistry::getDefaultRegistry,
-                        DefaultChannelId::newInstance)
+                        DefaultChannelId::newInstance,
+                        DependencyCheck::run,
+                        () -> DecimalFormatSymbols.getInstance(Locale.US), // gRPC formats the names of its threads
+                        Types::getDescriptor)
                 .iterator();
         while (!finishing && steps.hasNext()) {
             steps.next().run();

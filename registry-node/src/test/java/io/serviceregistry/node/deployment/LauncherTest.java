@@ -29,11 +29,17 @@ class LauncherTest {
         #!/bin/sh
         case $* in
           *CdsTrainingRun) echo run >>"$HOME/rehearsals"; [ ! -e "$HOME/broken" ] && echo classes >classes ;;
+          *ClassPathMerger*) echo merged >merged ;;
           *) echo "$*" ;;
         esac
         JAVA
         chmod +x jdk/bin/java
         ln -s /bin/true jdk/bin/sleep
+        """;
+
+    private static final String INSTALL_REGISTRYCTL = """
+        cp "$BIN"/../../registry-cli/bin/* bin
+        mkdir lib/registryctl && touch lib/registryctl/a.jar
         """;
 
     private static final String USES_ARCHIVE = "-XX:AOTCache=";
@@ -90,11 +96,7 @@ class LauncherTest {
         "kv watch app/, false"
     })
     void registryctlCompilesLateUnlessItKeepsWorking(String arguments, boolean late) throws Exception {
-        String command = run("""
-            cp "$BIN"/../../registry-cli/bin/* bin
-            mkdir lib/registryctl && touch lib/registryctl/a.jar
-            REGISTRY_CLASS_ARCHIVE=off bin/registryctl %s
-            """.formatted(arguments));
+        String command = run(INSTALL_REGISTRYCTL + "REGISTRY_CLASS_ARCHIVE=off bin/registryctl " + arguments);
 
         assertThat(command).contains("cli.Main " + arguments);
         assertThat(command.contains("-XX:CompileThresholdScaling")).isEqualTo(late);
@@ -121,6 +123,33 @@ class LauncherTest {
 
         assertThat(run(START)).doesNotContain(USES_ARCHIVE);
         assertThat(run(START)).contains(USES_ARCHIVE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "touch lib/registryctl/b.jar",
+                "truncate -s 3 lib/registryctl-25.jsa.jar",
+                "rm lib/registryctl-25.jsa.jar",
+                "rm lib/registryctl-25.jsa.jar; printf %s \"$(sed '$d' lib/*.inputs)\" >lib/registryctl-25.jsa.inputs"
+            })
+    void registryctlRunsTheMergedJarOnlyWhileItIsCurrent(String change) throws Exception {
+        String start = "bin/registryctl version 3>&1 | cat";
+        run(INSTALL_REGISTRYCTL + "bin/class-archive registryctl; " + change);
+
+        assertThat(run(start)).contains("/a.jar").doesNotContain(USES_ARCHIVE, ".jsa.jar");
+        assertThat(run(start)).contains(USES_ARCHIVE, ".jsa.jar").doesNotContain("/a.jar");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-Xmn64m", "-XX:NewSize=64m", "-Xms2m"})
+    void registryctlDoesNotUseTheArchiveIfTheOldGenerationMayBeTooSmall(String option) throws Exception {
+        String command = run(INSTALL_REGISTRYCTL + """
+            bin/class-archive registryctl >/dev/null
+            JAVA_TOOL_OPTIONS=%s bin/registryctl version
+            """.formatted(option));
+
+        assertThat(command).contains("/a.jar").doesNotContain(USES_ARCHIVE, "-Xms16m");
     }
 
     @ParameterizedTest
