@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
         name = "losses",
         description = {
             "List the mass expiries and the lost instances of the last hour.",
-            "An instance is lost if its lease expired or a critical check removed it, unless it was drained,"
-                    + " has returned or was replaced."
+            "An instance is lost if it reported a crash, its lease expired or a critical check removed it, unless it was"
+                    + " drained, has returned or was replaced."
         })
 public final class LossesCliCommand extends CliCommand {
     @Parameters(
