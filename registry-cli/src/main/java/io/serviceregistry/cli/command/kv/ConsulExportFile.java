@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.apply.KeyResource;
@@ -42,12 +43,6 @@ final class ConsulExportFile {
     /** Maximum number of fields of an entry. Consul's have at most nine. */
     private static final int MAX_FIELDS = 64;
 
-    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxStringLength(MAX_STRING_LENGTH)
-                    .build())
-            .build());
-
     private ConsulExportFile() {}
 
     static ObjectNode toJson(StoredKey entry) {
@@ -69,7 +64,13 @@ final class ConsulExportFile {
      */
     static List<StoredKey> read(InputStream in, String prefix) throws IOException {
         Map<String, StoredKey> entries = new LinkedHashMap<>();
-        try (JsonParser parser = JSON.createParser(in)) {
+        // Not a constant: 'kv get' and 'kv put' also use this class, and the first mapper of a JVM takes 30 ms.
+        ObjectMapper json = new ObjectMapper(JsonFactory.builder()
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxStringLength(MAX_STRING_LENGTH)
+                        .build())
+                .build());
+        try (JsonParser parser = json.createParser(in)) {
             if (parser.nextToken() != JsonToken.START_ARRAY) {
                 throw invalid("the file", "expected: a JSON array, as printed by 'consul kv export'");
             }
@@ -102,7 +103,7 @@ final class ConsulExportFile {
 
     /** Reads the fields of an entry that an import uses. Nested content is skipped, so that an entry cannot become a large tree. */
     private static JsonNode readFields(JsonParser parser, String where) throws IOException {
-        ObjectNode fields = JSON.createObjectNode();
+        ObjectNode fields = JsonNodeFactory.instance.objectNode();
         if (!parser.isExpectedStartObjectToken()) {
             return fields;
         }
@@ -115,7 +116,7 @@ final class ConsulExportFile {
                     throw invalid(where, "expected: at most " + MAX_FIELDS + " fields");
                 }
                 boolean used = parser.nextToken().isScalarValue() && name.matches("(?i)key|flags|value");
-                fields.set(name, used ? JSON.readTree(parser) : JSON.createObjectNode());
+                fields.set(name, used ? parser.readValueAsTree() : JsonNodeFactory.instance.objectNode());
                 parser.skipChildren();
             }
         } catch (StreamConstraintsException e) {
