@@ -19,6 +19,8 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.internal.admin.AdminCalls;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.testkit.NodeProcesses;
+import io.serviceregistry.testkit.Polling;
 import io.serviceregistry.testkit.Unchecked;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,6 +99,8 @@ final class FilledCluster implements AutoCloseable {
         nodes.startAll();
         int leader = nodes.ids().indexOf(nodes.leader());
         int httpPort = nodes.ports("http").get(leader);
+        // A node serves gRPC before it opens its HTTP port.
+        Polling.await("the HTTP port of the leader", () -> NodeProcesses.accepts("127.0.0.1", httpPort));
         String address = nodes.addresses().get(leader);
         Path registryctl = checkout.resolve("registry-cli/bin/registryctl");
         FilledCluster cluster = new FilledCluster(directory, registryctl, nodes, httpPort, dnsPorts.get(leader), loops);
