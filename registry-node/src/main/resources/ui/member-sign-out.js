@@ -1,7 +1,7 @@
 // Ends the sign-ins at the addresses of the other members. Browsers isolate origins and partition the storage of frames, so a pop-up window
 // loads signed-out.html from each member. This page stays open, whichever node fails meanwhile.
 import {ORIGIN} from './api.js';
-import {originOf} from './state.js';
+import {awaitsUpgrade, originOf} from './state.js';
 import {isAllowedByPolicy} from './watch.js';
 
 /** Shorter than the five seconds after a click in which browsers allow a pop-up window. */
@@ -18,15 +18,15 @@ export async function signOutAt(members) {
   const isAtMember = others.length < all.length;
   // The Content-Security-Policy may forbid a probe. The cluster's own view then decides.
   const probes = others.map(async ({member, origin}) => (isAllowedByPolicy(origin) ? responds(origin) : isAtMember && Boolean(member.status)));
-  const anyResponds = await Promise.any(probes.map(async each => await each || Promise.reject(new Error('no response')))).catch(() => false);
-  if (!anyResponds && !isAtMember) {
+  // Safari allows the window only during the click, so a member's own page does not wait for the probes.
+  if (others.length === 0 || (!isAtMember && !await anyIsTrue(probes))) {
     return [];
   }
-  const popup = anyResponds ? window.open('', '_blank', 'popup,width=420,height=160') : null;
+  const popup = window.open('', '_blank', 'popup,width=420,height=160');
   const missed = [];
   for (const [i, {member, origin}] of others.entries()) {
-    const url = `${origin}/ui/signed-out.html`;
-    if (!popup || !await probes[i] || !await isConfirmed(popup, url)) {
+    const url = `${origin}/ui/${awaitsUpgrade(member) ? '' : 'signed-out.html'}`;
+    if (!popup || awaitsUpgrade(member) || !await probes[i] || !await isConfirmed(popup, url)) {
       missed.push({id: member.node_id, url});
     }
   }
@@ -38,6 +38,10 @@ export async function signOutAt(members) {
 export function responds(origin) {
   const options = {mode: 'no-cors', cache: 'no-store', credentials: 'omit', signal: AbortSignal.timeout(PROBE_MILLIS)};
   return fetch(`${origin}/livez`, options).then(() => true, () => false);
+}
+
+function anyIsTrue(promises) {
+  return Promise.any(promises.map(async each => await each || Promise.reject(new Error('false')))).catch(() => false);
 }
 
 async function isConfirmed(popup, url) {

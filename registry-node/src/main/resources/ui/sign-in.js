@@ -86,9 +86,11 @@ export async function signOut() {
 
 /** Returns the members. If the page has not loaded them yet, it requests them with the token that is stored at the time of the call. */
 async function findMembers() {
-  const list = state.members
-      ?? await send(state.connection.origin, '/v1/members', {signal: AbortSignal.timeout(5_000)}).then(response => response.json()).catch(() => null);
-  return list?.members ?? [];
+  if (state.members === null) {
+    const list = await send(state.connection.origin, '/v1/members', {signal: AbortSignal.timeout(5_000)}).then(response => response.json()).catch(() => null);
+    state.members ??= list?.members ? list : null; // originOf() needs their TLS modes
+  }
+  return state.members?.members ?? [];
 }
 
 /** Handles a return to this page from the back-forward cache, in which it received no messages. */

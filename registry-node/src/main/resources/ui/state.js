@@ -129,6 +129,11 @@ export function registryNow() {
   return running ? millis + Math.min(performance.now() - receivedAt, 15_000) : millis;
 }
 
+/** Returns true if a member still runs release 1.3.0, which takes neither changes nor sign-outs from the pages of other members. */
+export function awaitsUpgrade(member) {
+  return member.status?.supported_feature_level < 14;
+}
+
 /** Returns the origin of a member. A proxy may have changed the scheme of this page, so it is used only if the nodes accept both. */
 export function originOf(member) {
   const modes = (state.members?.members ?? []).filter(each => each.status).map(each => each.status.tls?.mode ?? 'TLS_MODE_OFF');

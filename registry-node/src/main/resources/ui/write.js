@@ -2,7 +2,7 @@
 // returns the first result again.
 import {ApiError, ORIGIN, write} from './api.js';
 import {isEnforced} from './permissions.js';
-import {originOf, state} from './state.js';
+import {awaitsUpgrade, originOf, state} from './state.js';
 import {token, userId} from './token.js';
 import {readableOrigins} from './watch.js';
 
@@ -11,14 +11,19 @@ const RETRY_MILLIS = [250, 1_000];
 /** How long the cluster keeps a result by default. A later retry is a new request, which its own first attempt may cause to be rejected. */
 const RESULT_MILLIS = 600_000;
 
-/** When each origin last failed a request of a dialog. */
-const failedAt = new Map();
+/** How long a node that failed a request of a dialog stays the last choice. */
+const AVOID_MILLIS = 60_000;
 
-/** Returns the origin for the next write: that of the page until it fails, and then the ready member that has not failed for the longest time. */
+/** Until when each origin is avoided. */
+const avoidedUntil = new Map();
+
+/** Returns the origin for the next write: that of the page, or after its recent failure the ready member that has not failed for the longest time. */
 export function writeOrigin() {
   const origins = writableOrigins();
   const ready = origins.filter(origin => state.members?.members.some(each => each.status?.ready && originOf(each) === origin));
-  return (ready.length > 0 ? ready : origins).toSorted((a, b) => (failedAt.get(a) ?? 0) - (failedAt.get(b) ?? 0))[0];
+  const now = performance.now();
+  const usableAt = origin => Math.max(now, avoidedUntil.get(origin) ?? 0);
+  return (ready.length > 0 ? ready : origins).toSorted((a, b) => usableAt(a) - usableAt(b))[0];
 }
 
 /** Returns the result of `request(origin)`, which must change nothing. Tries each node that could take the write, until one is available. */
@@ -71,14 +76,15 @@ export async function writeOnce(method, path, body, user, shouldRetry) {
 
 /** A member accepts a write from the page of another one only with a token that it verifies. */
 function writableOrigins() {
-  return isEnforced() && token() !== null ? readableOrigins() : [ORIGIN];
+  const outdated = (state.members?.members ?? []).filter(awaitsUpgrade).map(originOf);
+  return readableOrigins().filter(origin => origin === ORIGIN || (isEnforced() && token() !== null && !outdated.includes(origin)));
 }
 
 /** Returns true if an error means that the node is unavailable, and then makes it the last choice. */
 function recordIfUnavailable(origin, {unreachable, status}) {
   const isUnavailable = unreachable || status === 503;
   if (isUnavailable) {
-    failedAt.set(origin, performance.now());
+    avoidedUntil.set(origin, performance.now() + AVOID_MILLIS);
   }
   return isUnavailable;
 }

@@ -7,7 +7,9 @@ import static io.serviceregistry.node.boot.UiLocators.row;
 import static io.serviceregistry.node.boot.UiLocators.submit;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.APIResponse;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import java.net.URI;
@@ -155,6 +157,56 @@ class SignInAcrossNodesInABrowser {
     }
 
     @Test
+    void theWindowOpensDuringTheClickAsSafariRequires() {
+        Page page = signIn(chromium.open(nodes.http("n1") + SERVICE));
+        awaitMembers(page);
+        page.evaluate("() => { window.open = () => { window.openedIn = window.event?.type; return null; }; }");
+
+        signOut(page);
+
+        assertThat(page.evaluate("window.openedIn")).isEqualTo("click");
+    }
+
+    @Test
+    void aSignOutReachesAllNodesBeforeThePageHasLoadedTheMembers() {
+        Page first = signIn(chromium.open(nodes.http("n1") + SERVICE));
+        Page second = signIn(openTab(first, "n2"));
+
+        first.evaluate("""
+            import('./state.js').then(({state}) => {
+              state.members = null;
+              document.querySelector('.caller button').click();
+            })""");
+
+        assertThat(second.locator("h1")).hasText("Sign in");
+    }
+
+    @Test
+    void membersThatAreNotUpgradedYetGetNoChangesAndAreNamedAfterASignOut() {
+        Page page = chromium.open(nodes.http("n1") + SERVICE);
+        page.route("**/v1/members", route -> {
+            APIResponse response = route.fetch();
+            route.fulfill(new Route.FulfillOptions()
+                    .setResponse(response)
+                    .setBody(response.text().replaceAll("(\"supported_feature_level\": ?)\\d+", "$113")));
+        });
+        awaitMembers(signIn(page));
+        List<String> previews = new ArrayList<>();
+        page.route(url -> url.endsWith("/v1/overrides:drain"), route -> {
+            previews.add(route.request().url());
+            route.abort();
+        });
+
+        page.getByLabel("Drain p1", exactly()).click();
+        assertThat(page.getByRole(AriaRole.DIALOG)).containsText("unreachable");
+        assertThat(previews).isNotEmpty().allMatch(url -> url.startsWith(nodes.http("n1")));
+        page.keyboard().press("Escape");
+
+        signOut(page);
+        assertThat(page.locator(".signed-out a").first()).hasAttribute("href", nodes.http("n2") + "/ui/");
+    }
+
+    @Test
     void aSignOutBehindALoadBalancerIgnoresMembersThatTheBrowserCannotReach() {
         Page page = signIn(
                 chromium.open("http://localhost:" + URI.create(nodes.http("n1")).getPort() + SERVICE));
@@ -177,6 +229,11 @@ class SignInAcrossNodesInABrowser {
         page.keyboard().press("Enter");
         assertThat(row(page, "p1")).isVisible();
         return page;
+    }
+
+    private static void awaitMembers(Page page) {
+        page.waitForCondition(() ->
+                Boolean.TRUE.equals(page.evaluate("import('./state.js').then(({state}) => state.members !== null)")));
     }
 
     private static void signOut(Page page) {
