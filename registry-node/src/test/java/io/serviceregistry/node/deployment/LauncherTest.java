@@ -28,7 +28,8 @@ class LauncherTest {
         cat >jdk/bin/java <<'JAVA'
         #!/bin/sh
         case $* in
-          *CdsTrainingRun) echo run >>"$HOME/rehearsals"; [ ! -e "$HOME/broken" ] && echo classes >classes ;;
+          *CdsTrainingRun) echo run >>"$HOME/rehearsals"; echo "$*" >"$HOME/training"
+            [ ! -e "$HOME/broken" ] && echo classes >classes ;;
           *ClassPathMerger*) echo merged >merged ;;
           *) echo "$*" ;;
         esac
@@ -158,6 +159,13 @@ class LauncherTest {
         assertThat(run("bin/class-archive; JDK_JAVA_OPTIONS=" + option + " " + START))
                 .contains("boot.Main")
                 .doesNotContain(USES_ARCHIVE);
+    }
+
+    @Test
+    void anArchiveThatALocalClusterCreatesIsTrainedWithBothCompilers() throws Exception {
+        assertThat(run("REGISTRYCTL_NODE_JARS=$PWD/lib/node " + START)).contains("-XX:TieredStopAtLevel=1");
+
+        assertThat(root.resolve("training")).content().doesNotContain("-XX:TieredStopAtLevel");
     }
 
     @Test
