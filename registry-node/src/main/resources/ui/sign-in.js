@@ -86,9 +86,13 @@ export async function signOut() {
 
 /** Returns the members. If the page has not loaded them yet, it requests them with the token that is stored at the time of the call. */
 async function findMembers() {
-  if (state.members === null) {
-    const list = await send(state.connection.origin, '/v1/members', {signal: AbortSignal.timeout(5_000)}).then(response => response.json()).catch(() => null);
-    state.members ??= list?.members ? list : null; // originOf() needs their TLS modes
+  try {
+    // Stored, because originOf() needs their TLS modes.
+    state.members ??= await (await send(state.connection.origin, '/v1/members', {signal: AbortSignal.timeout(5_000)})).json();
+  } catch (error) {
+    if (error.status !== 401 && error.status !== 403) { // a token that may not list them has no permissions anywhere
+      showError(`You are signed out only at this address, because the members could not be listed. ${error.message}`);
+    }
   }
   return state.members?.members ?? [];
 }

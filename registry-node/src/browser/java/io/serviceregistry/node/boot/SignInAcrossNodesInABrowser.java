@@ -182,6 +182,21 @@ class SignInAcrossNodesInABrowser {
     }
 
     @Test
+    void aSignOutThatCannotListTheMembersSaysSo() {
+        Page page = signIn(chromium.open(nodes.http("n1") + SERVICE));
+        awaitMembers(page);
+        page.route("**/v1/members", Route::abort);
+
+        page.evaluate("""
+            import('./state.js').then(({state}) => {
+              state.members = null;
+              document.querySelector('.caller button').click();
+            })""");
+
+        assertThat(page.locator("main")).containsText("You are signed out only at this address");
+    }
+
+    @Test
     void membersThatAreNotUpgradedYetGetNoChangesAndAreNamedAfterASignOut() {
         Page page = chromium.open(nodes.http("n1") + SERVICE);
         page.route("**/v1/members", route -> {
