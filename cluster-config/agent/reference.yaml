@@ -8,7 +8,7 @@
 # Other files are listed in a warning, or in an error if the folder has no definition file. If two files define the same
 # instance, the file that was read first wins; at startup, web.yaml is read before "web - Copy.yaml".
 #
-# Values are used as written: ${VARIABLES} are not expanded (except by the shell of a command), and *references are rejected.
+# Values are used as written: ${VARIABLES} are not expanded (except by the shell of a command). YAML anchors and *references work.
 # $VARIABLE, $(VARIABLE) and YAML tags such as !env are also used as written, but are reported: as an error, which fails
 # --validate, if they are in an id or are a whole word, and otherwise as a warning.
 # A key whose value is null or empty is treated as absent. Durations use integers: 1500ms, 1m30s.

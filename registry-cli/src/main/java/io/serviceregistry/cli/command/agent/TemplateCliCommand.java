@@ -67,8 +67,8 @@ import picocli.CommandLine.Parameters;
             "  #endpoint.NAME               with the address of that endpoint",
             "The section 'services [NAMESPACE/] [SELECTOR]' repeats for each service, with name, namespace and the section #instances, which has the fields above.",
             "To read another cluster, append ~cluster=CLUSTER, ~failover or ~failover=MIN_HEALTHY to NAME.",
-            "Values are limited to 255 characters from A-Z a-z 0-9 . _ -. Any other character, and a"
-                    + " missing value, is rendered as _.",
+            "Values other than addresses are limited to 255 characters from A-Z a-z 0-9 . _ -. Any other"
+                    + " character, and a missing value, is rendered as _.",
             ""
         })
 public final class TemplateCliCommand extends CliCommand {

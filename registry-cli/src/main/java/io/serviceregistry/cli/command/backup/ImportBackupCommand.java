@@ -49,7 +49,7 @@ public final class ImportBackupCommand extends CliCommand {
             names = "--overrides",
             paramLabel = ServiceArguments.SERVICE_OR_INSTANCE,
             description =
-                    "Select the status and weight overrides of a service or an instance, named as for --service, or of zone:ZONE. The name may end in the wildcard *. Repeatable.")
+                    "Select the status and weight overrides of a service or an instance, named as for --service, or of zone:ZONE or host:HOST. The name may end in the wildcard *. Repeatable.")
     private List<String> overrides = new ArrayList<>();
 
     @Option(

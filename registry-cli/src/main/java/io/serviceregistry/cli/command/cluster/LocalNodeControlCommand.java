@@ -32,7 +32,7 @@ public abstract sealed class LocalNodeControlCommand extends CliCommand {
 
     @Command(
             name = "kill",
-            description = {"Kill a node with SIGKILL to simulate a crash.", "The node is not restarted automatically."})
+            description = {"Kill a node with SIGKILL.", "Unlike after a crash, the node is not restarted."})
     public static final class Kill extends LocalNodeControlCommand {
         @Override
         String applyTo(LocalCluster cluster, LocalNode node) {

@@ -23,7 +23,7 @@ public final class ConsistencyOptions {
             converter = Converter.class,
             description = {
                 "Read consistency level.",
-                "linearizable (default): includes every previously acknowledged write.",
+                "linearizable (default without --cluster or --failover): includes all acknowledged writes.",
                 "at-least=REV: includes at least this revision.",
                 "local: reads one node's state, even without a quorum, and reports how stale it may be."
             })
