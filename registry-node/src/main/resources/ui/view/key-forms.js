@@ -67,7 +67,7 @@ function keySubject({namespace, key = '', revision}) {
 function keyFields({namespace, key = '', revision = '0'}) {
   return [
     field(`Key in namespace ${namespace}`,
-        el.input({name: 'key', class: 'mono', required: true, maxlength: 512, defaultValue: key, spellcheck: false, autocomplete: 'off'})),
+        el.input({name: 'key', class: 'mono', required: true, maxlength: 1024, defaultValue: key, spellcheck: false, autocomplete: 'off'})),
     hasInvisibleCharacters(key) && el.p({class: 'notice warn'}, 'The key ', exactText(key), ' has spaces or characters that are easy to overlook. They are part of its name.'),
     revision !== '0' && el.p({class: 'notice warn'}, 'This overwrites the existing key.'),
   ];
