@@ -37,14 +37,14 @@ import org.jspecify.annotations.Nullable;
  * A client of the service registry, which registers instances, discovers services and controls their traffic.
  *
  * <pre>{@code
- * try (RegistryClient client = RegistryClient.builder()
+ * RegistryClient client = RegistryClient.builder()
  *         .addresses("registry-1:7400", "registry-2:7400", "registry-3:7400")
- *         .build()) {
- *     Registration registration = client.keepRegistered(
- *             InstanceSpec.of("payments", "payments-7", "http://10.0.0.7:8080"));
- *     registration.awaitRegistered(Duration.ofSeconds(30));
- *     List<Instance> peers = client.discover(ServiceQuery.of("ledger")).instances();
- * }
+ *         .build();
+ * Registration registration = client.keepRegistered(
+ *         InstanceSpec.of("payments", "payments-7", "http://10.0.0.7:8080"));
+ * registration.awaitRegistered(Duration.ofSeconds(30));
+ * List<Instance> peers = client.discover(ServiceQuery.of("ledger")).instances();
+ * client.close(); // deregisters; an exception before this line is reported as a crash
  * }</pre>
  *
  * <p><b>Retries.</b> A call is retried on other nodes until one responds or the call deadline passes. All attempts of a write carry the
