@@ -345,8 +345,7 @@ checks:
 eureka:
   # Serves the Eureka API.
   enabled: false  # true or false
-  # The port of the Eureka API. 0 means the node's HTTP port. A dedicated port has the same host, TLS settings and
-  # limits as the HTTP port. Eureka's default is 8761.
+  # The port of the Eureka API. 0 means the node's HTTP port. Eureka's default is 8761.
   port: 0  # 0 to 65535
   # The only namespace that Eureka clients see.
   namespace: default

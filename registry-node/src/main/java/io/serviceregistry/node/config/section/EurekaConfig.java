@@ -26,8 +26,7 @@ public record EurekaConfig(CompatApiConfig protocol, List<ServerUrl> peers) {
                 the password in their URL. See [Eureka API](eureka-api.md) for the supported endpoints and the differences from Eureka.""");
         CompatApiConfig protocol =
                 CompatApiConfig.read(section, "Eureka", 0, """
-                The port of the Eureka API. 0 means the node's HTTP port. A dedicated port has the same host, TLS settings and limits as the
-                HTTP port. Eureka's default is 8761.""", "The only namespace that Eureka clients see.");
+                The port of the Eureka API. 0 means the node's HTTP port. Eureka's default is 8761.""", "The only namespace that Eureka clients see.");
         return new EurekaConfig(protocol, parsePeers(section.list(PEERS, "", """
                         The URLs of all servers of a Eureka cluster to replicate with, such as `https://user:password@eureka-1:8761/eureka`.
                         Must be the same on every node.""")));
