@@ -13,16 +13,22 @@ final class CommitDelay {
     /** The longest pause between two batches after which another one is expected. Below the default tick of renewals. */
     private static final long MAX_PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
+    /** How long a commit index waits for the next entries. */
+    private static final long MAX_WAIT_NANOS = Duration.ofMillis(2).toNanos();
+
     private final Clock clock;
     private final AtomicLong wanted = new AtomicLong(-1);
+    private final AtomicLong committed = new AtomicLong(-1);
     private volatile long announced = -1;
     private volatile long lastSent = -1;
     private volatile long busyUntilNanos;
+    private volatile long dueNanos;
     private long sentAtNanos;
 
     CommitDelay(Clock clock) {
         this.clock = clock;
         this.busyUntilNanos = clock.monotonicNanos();
+        this.dueNanos = busyUntilNanos;
         this.sentAtNanos = busyUntilNanos - MAX_PAUSE_NANOS;
     }
 
@@ -31,6 +37,18 @@ final class CommitDelay {
         busyUntilNanos = nowNanos - sentAtNanos < MAX_PAUSE_NANOS ? nowNanos + MAX_PAUSE_NANOS : nowNanos;
         sentAtNanos = nowNanos;
         lastSent = lastIndex;
+    }
+
+    /** Starts the wait for the next entries if the leader's commit index has advanced. */
+    void onCommitted(long index) {
+        if (committed.getAndAccumulate(index, Math::max) < index) {
+            dueNanos = clock.monotonicNanos() + MAX_WAIT_NANOS;
+        }
+    }
+
+    /** Returns how many milliseconds the commit index may still wait, or 0 if it is due. */
+    long remainingMillis() {
+        return isActive() ? Math.max(0, Math.ceilDiv(dueNanos - clock.monotonicNanos(), 1_000_000)) : 0;
     }
 
     void onCommitSent(long index) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * once all are acknowledged. Ratis still sends a heartbeat for each new entry while its window is full; this class sends only those that
  * are due.
  *
- * <p>While a {@link CommitDelay} is active, only new entries wake the appender. If none come, it finds the new commit index at its next poll.
+ * <p>While a {@link CommitDelay} is active, only new entries wake the appender. If none come, it sends the commit index when that is due.
  *
  * <p>Confined to the appender's thread, except for {@link #getWaitTimeMs}, {@link #notifyLogAppender} and {@link #announce}.
  */
@@ -56,6 +56,8 @@ final class EagerCommitAppender extends CatchUpAppender {
     public void notifyLogAppender() {
         if (!delay.isActive() || hasAppendEntries()) {
             super.notifyLogAppender();
+        } else {
+            delay.onCommitted(committed());
         }
     }
 
@@ -90,12 +92,17 @@ final class EagerCommitAppender extends CatchUpAppender {
     @Override
     public long getWaitTimeMs() {
         long wait = super.getWaitTimeMs();
+        long remaining = delay.remainingMillis();
+        if (remaining > 0) {
+            return Math.min(wait, remaining);
+        }
         boolean polls = delay.isActive() || (isBehind() && !hasPendingDataRequests() && isResponsive());
         return polls ? Math.min(wait, POLL_MILLIS) : wait;
     }
 
     private boolean shouldAnnounceCommit() {
         return isBehind()
+                && delay.remainingMillis() == 0
                 && !hasPendingDataRequests()
                 && !hasAppendEntries()
                 && getFollower().getMatchIndex() >= committed();

@@ -48,6 +48,32 @@ class CommitDelayTest {
         assertThat(delay.isActive()).isTrue();
     }
 
+    @Test
+    void theWaitStartsAtTheCommitHoweverLongTheRoundTook() {
+        send(1);
+        send(2);
+        clock.advance(Duration.ofMillis(5));
+        delay.onCommitted(2);
+        assertThat(delay.remainingMillis()).isEqualTo(2);
+
+        clock.advance(Duration.ofNanos(1_500_000));
+        delay.onCommitted(2); // the response of another follower
+        assertThat(delay.remainingMillis()).isEqualTo(1);
+        clock.advance(Duration.ofNanos(500_000));
+        assertThat(delay.remainingMillis()).isZero();
+    }
+
+    @Test
+    void aReadEndsTheWait() {
+        send(1);
+        send(2);
+        delay.onCommitted(2);
+
+        assertThat(delay.want(2)).isTrue();
+
+        assertThat(delay.remainingMillis()).isZero();
+    }
+
     /** Sends an entry, together with the commit index of the previous one. */
     private void send(long index) {
         clock.advance(Duration.ofMillis(1));
