@@ -221,8 +221,8 @@ class ExceptionRecoveryTest {
                     fault.wrap(Executor.class, Runnable::run),
                     backoff(new SplittableRandom(1)),
                     new RegistryTimeTracker());
-            RegistryRpcs calls = new RegistryRpcs(
-                    caller, new RequestIdAllocator("client"), Duration.ofSeconds(20), Duration.ofSeconds(2));
+            RegistryRpcs calls =
+                    new RegistryRpcs(caller, new RequestIdAllocator(), Duration.ofSeconds(20), Duration.ofSeconds(2));
             fault.arm();
             for (int call = 0; call < 3; call++) {
                 CompletableFuture<ListMembersResponse> members = calls.call(

@@ -32,7 +32,7 @@ import java.util.function.Function;
 public final class FakeRegistrationRpcs implements RegistrationRpcs {
 
     private final ManualScheduler scheduler;
-    private final RequestIdAllocator ids = new RequestIdAllocator("client");
+    private final RequestIdAllocator ids = new RequestIdAllocator();
     private final List<Object> sent = new ArrayList<>();
     private long lastLeaseId;
     private Duration delay = Duration.ofMillis(5);

@@ -2,6 +2,8 @@ package io.serviceregistry.client.internal.call;
 
 import io.serviceregistry.proto.v1.RequestId;
 import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Allocates the request ids of one client's writes and tracks the pending ones, so that the registry can drop the deduplication records of
@@ -14,15 +16,15 @@ import java.util.TreeSet;
  */
 public final class RequestIdAllocator {
 
-    private final String clientId;
     private final TreeSet<Long> pending = new TreeSet<>();
+    private @Nullable String clientId;
     private long lastSequence;
 
-    public RequestIdAllocator(String clientId) {
-        this.clientId = clientId;
-    }
-
-    public String clientId() {
+    /** Returns the client's random id. It is drawn at its first use, because a short program that only reads would wait for SecureRandom. */
+    public synchronized String clientId() {
+        if (clientId == null) {
+            clientId = UUID.randomUUID().toString();
+        }
         return clientId;
     }
 
@@ -31,7 +33,7 @@ public final class RequestIdAllocator {
         long sequence = ++lastSequence;
         pending.add(sequence);
         return RequestId.newBuilder()
-                .setClientId(clientId)
+                .setClientId(clientId())
                 .setSequence(sequence)
                 .setLowestUnanswered(pending.first())
                 .setIssuedAtMillis(issuedAtMillis)

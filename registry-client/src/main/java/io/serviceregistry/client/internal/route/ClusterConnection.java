@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
@@ -55,8 +54,7 @@ public final class ClusterConnection implements AutoCloseable {
     private final ClientResources shared;
     private final String name;
     private final ClientCredentials.Selection credentials;
-    private final RequestIdAllocator requestIds =
-            new RequestIdAllocator(UUID.randomUUID().toString());
+    private final RequestIdAllocator requestIds = new RequestIdAllocator();
     private final NodeChannelPool channels;
     private final NodeSelector selector;
     private final NodeDialer dialer;

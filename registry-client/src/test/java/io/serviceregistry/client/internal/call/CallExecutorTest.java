@@ -56,7 +56,7 @@ class CallExecutorTest {
             new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1), new SplittableRandom(ClientTestSeeds.seed()));
     private final CallExecutor caller =
             new CallExecutor(nodes, selector, scheduler, Runnable::run, backoff, registryTime);
-    private final RequestIdAllocator ids = new RequestIdAllocator("client");
+    private final RequestIdAllocator ids = new RequestIdAllocator();
     private final RegistryRpcs calls = new RegistryRpcs(caller, ids, DEADLINE, ATTEMPT);
 
     private final String first = selector.ring().get(0);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class RequestIdAllocatorTest {
 
-    private final RequestIdAllocator ids = new RequestIdAllocator("client");
+    private final RequestIdAllocator ids = new RequestIdAllocator();
 
     @Test
     void sequencesCountUpFromOne() {
@@ -23,7 +23,7 @@ class RequestIdAllocatorTest {
     @Test
     void carriesTheClientAndTheStamp() {
         RequestId id = ids.next(77);
-        assertThat(id.getClientId()).isEqualTo("client");
+        assertThat(id.getClientId()).isEqualTo(ids.clientId()).isNotEqualTo(new RequestIdAllocator().clientId());
         assertThat(id.getIssuedAtMillis()).isEqualTo(77);
     }
 

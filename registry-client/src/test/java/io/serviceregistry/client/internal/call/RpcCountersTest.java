@@ -43,7 +43,7 @@ class RpcCountersTest {
     private final CallExecutor caller =
             new CallExecutor(nodes, selector, scheduler, Runnable::run, backoff, registryTime);
     private final RegistryRpcs calls =
-            new RegistryRpcs(caller, new RequestIdAllocator("client"), Duration.ofSeconds(10), Duration.ofSeconds(2));
+            new RegistryRpcs(caller, new RequestIdAllocator(), Duration.ofSeconds(10), Duration.ofSeconds(2));
 
     private final String first = selector.ring().get(0);
     private final String second = selector.ring().get(1);
