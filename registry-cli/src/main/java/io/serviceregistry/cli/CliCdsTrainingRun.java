@@ -1,6 +1,5 @@
 package io.serviceregistry.cli;
 
-import io.serviceregistry.cli.certs.CertsFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,19 +23,32 @@ final class CliCdsTrainingRun {
 
     /** Exits with 0 if all commands succeed. */
     public static void main(String[] args) throws IOException {
-        int exitCode = run("certs init certs --cluster a n1=127.0.0.1") | run("token new a --out token");
+        // Every command loads all classes of the cache, so those of the server stay in another process.
+        Process server = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        StubGrpcServer.class.getName())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        String[] ports = server.inputReader()
+                .lines()
+                .filter(line -> line.startsWith(StubGrpcServer.PORTS))
+                .findFirst()
+                .orElseThrow()
+                .split(" ", -1);
         Files.writeString(
                 Path.of("agent.yaml"), "services: [{service: a, endpoint: 'http://127.0.0.1:1', checks: [http: /]}]");
-        String plaintext = "--timeout 1m --address 127.0.0.1:" + StubGrpcServer.start(null);
-        String secure = "--timeout 1m --ca certs/ca.pem --token-file token --address 127.0.0.1:"
-                + StubGrpcServer.start(new CertsFolder(Path.of("certs")));
+        String plaintext = "--timeout 1m --address 127.0.0.1:" + ports[1];
+        String secure = "--timeout 1m --ca certs/ca.pem --token-file token --address 127.0.0.1:" + ports[2];
+        int exitCode = 0;
         for (String command : COMMANDS) {
             exitCode |= run(plaintext + ' ' + command) | run(secure + ' ' + command);
         }
         System.exit(exitCode | run("--version"));
     }
 
-    private static int run(String arguments) {
+    static int run(String arguments) {
         return Main.run(arguments.split(" "));
     }
 }

@@ -3,8 +3,6 @@ package io.serviceregistry.cli;
 import io.grpc.LoadBalancerRegistry;
 import io.grpc.NameResolverRegistry;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.DefaultChannelId;
-import io.serviceregistry.client.internal.DependencyCheck;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
@@ -13,7 +11,6 @@ import java.text.DecimalFormatSymbols;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -48,11 +45,8 @@ final class LibraryPreloader {
                         RegistrationServiceGrpc::getServiceDescriptor,
                         DiscoveryServiceGrpc::getServiceDescriptor,
                         AdminServiceGrpc::getServiceDescriptor,
-                        UUID::randomUUID,
                         NameResolverRegistry::getDefaultRegistry,
                         LoadBalancerRegistry::getDefaultRegistry,
-                        DefaultChannelId::newInstance,
-                        DependencyCheck::run,
                         () -> DecimalFormatSymbols.getInstance(Locale.US), // gRPC formats the names of its threads
                         Types::getDescriptor)
                 .iterator();

@@ -22,14 +22,29 @@ import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.TransactResponse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** A stub gRPC server with fixed responses for the {@link CliCdsTrainingRun}, because the node may not be installed with registryctl. */
 final class StubGrpcServer {
+    static final String PORTS = "ports: ";
+
     private StubGrpcServer() {}
 
-    /** Serves on loopback until the process exits, and returns the port. Uses TLS if {@code certs} is not null. */
-    static int start(@Nullable CertsFolder certs) throws IOException {
+    /**
+     * Writes {@code certs} and {@code token} to the working directory, and prints a plaintext port and a TLS port, after
+     * {@link #PORTS}. Serves until its standard input ends.
+     */
+    public static void main(String[] args) throws IOException {
+        int exitCode = CliCdsTrainingRun.run("certs init certs --cluster a n1=127.0.0.1")
+                | CliCdsTrainingRun.run("token new a --out token");
+        System.out.println(PORTS + start(null) + ' ' + start(new CertsFolder(Path.of("certs"))));
+        System.in.readAllBytes();
+        System.exit(exitCode);
+    }
+
+    /** Serves on loopback, and returns the port. Uses TLS if {@code certs} is not null. */
+    private static int start(@Nullable CertsFolder certs) throws IOException {
         InstanceSpec spec = InstanceSpec.newBuilder()
                 .setKey(InstanceKey.newBuilder()
                         .setNamespace("default")

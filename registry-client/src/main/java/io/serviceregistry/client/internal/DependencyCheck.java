@@ -70,6 +70,11 @@ public final class DependencyCheck {
         this.locations = locations;
     }
 
+    /** Disables the check in a program that ships its own libraries. */
+    public static void skip() {
+        passed = true;
+    }
+
     /** Checks the client's own class loader, and throws {@link IllegalStateException} if the client cannot run on it. */
     public static void run() {
         ClassLoader loader = DependencyCheck.class.getClassLoader();
