@@ -25,7 +25,8 @@ public final class RpcCounters {
 
     private final Map<String, MethodCounters> methods = new ConcurrentHashMap<>();
 
-    public RpcCounters() {
+    /** Runs only for a snapshot, because the descriptors initialize the classes of all messages, which slows down a short program. */
+    private void addUnusedMethods() {
         List<ServiceDescriptor> services = List.of(
                 RegistrationServiceGrpc.getServiceDescriptor(),
                 DiscoveryServiceGrpc.getServiceDescriptor(),
@@ -46,6 +47,7 @@ public final class RpcCounters {
 
     /** Returns the current counts by RPC method name. */
     public SortedMap<String, ClientStats.Calls> snapshot() {
+        addUnusedMethods();
         SortedMap<String, ClientStats.Calls> snapshot = new TreeMap<>();
         methods.forEach((method, counts) -> snapshot.put(method, counts.snapshot()));
         return snapshot;
