@@ -3,10 +3,8 @@ package io.serviceregistry.cli;
 import io.grpc.LoadBalancerRegistry;
 import io.grpc.NameResolverRegistry;
 import io.netty.buffer.ByteBufAllocator;
-import io.serviceregistry.proto.v1.AdminServiceGrpc;
-import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
-import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.Types;
+import java.lang.reflect.Proxy;
 import java.text.DecimalFormatSymbols;
 import java.util.Iterator;
 import java.util.List;
@@ -15,6 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Initializes the libraries that a call to a node needs, on another thread, while picocli inspects the command. */
 final class LibraryPreloader {
@@ -41,17 +42,23 @@ final class LibraryPreloader {
         grpcLogger = Logger.getLogger("io.grpc");
         grpcLogger.setLevel(Level.OFF); // commands report failures themselves
         Iterator<Runnable> steps = List.<Runnable>of(
+                        () -> implement(Option.class),
+                        () -> implement(Parameters.class),
+                        () -> implement(ArgGroup.class),
                         () -> ByteBufAllocator.DEFAULT.isDirectBufferPooled(),
-                        RegistrationServiceGrpc::getServiceDescriptor,
-                        DiscoveryServiceGrpc::getServiceDescriptor,
-                        AdminServiceGrpc::getServiceDescriptor,
                         NameResolverRegistry::getDefaultRegistry,
                         LoadBalancerRegistry::getDefaultRegistry,
-                        () -> DecimalFormatSymbols.getInstance(Locale.US), // gRPC formats the names of its threads
+                        () -> DecimalFormatSymbols.getInstance(Locale.ROOT), // gRPC and Protobuf format numbers
                         Types::getDescriptor)
                 .iterator();
         while (!finishing && steps.hasNext()) {
             steps.next().run();
         }
+    }
+
+    /** Generates the class that implements an annotation, as the JVM does when it first reads one. No class archive contains it. */
+    private static void implement(Class<?> annotation) {
+        var unused =
+                Proxy.newProxyInstance(annotation.getClassLoader(), new Class<?>[] {annotation}, (_, _, _) -> null);
     }
 }
