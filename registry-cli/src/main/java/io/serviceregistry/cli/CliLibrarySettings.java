@@ -2,7 +2,6 @@ package io.serviceregistry.cli;
 
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.Slf4JLoggerFactory;
-import io.serviceregistry.client.internal.DependencyCheck;
 import java.util.Map;
 
 /** Configures the libraries for a small process that starts often. The user's own system properties take precedence. */
@@ -28,7 +27,6 @@ final class CliLibrarySettings {
     /** Applies the library settings. Must run before the first use of picocli, Netty or SLF4J. */
     static void configure() {
         PROPERTIES.forEach(System.getProperties()::putIfAbsent);
-        DependencyCheck.skip();
         // Logback loads 500 classes to read a configuration. It is needed only if the user supplies one, for debugging.
         if (System.getProperty("logback.configurationFile") == null) {
             System.getProperties().putIfAbsent("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");

@@ -3,6 +3,7 @@ package io.serviceregistry.cli;
 import io.grpc.LoadBalancerRegistry;
 import io.grpc.NameResolverRegistry;
 import io.netty.buffer.ByteBufAllocator;
+import io.serviceregistry.client.internal.DependencyCheck;
 import io.serviceregistry.proto.v1.Types;
 import java.lang.reflect.Proxy;
 import java.text.DecimalFormatSymbols;
@@ -29,6 +30,7 @@ final class LibraryPreloader {
     private LibraryPreloader() {}
 
     static LibraryPreloader start() {
+        DependencyCheck.skip();
         return new LibraryPreloader();
     }
 

@@ -5,6 +5,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import io.serviceregistry.cli.certs.CertsFolder;
+import io.serviceregistry.cli.output.Terminal;
 import io.serviceregistry.proto.v1.DeregisterResponse;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
@@ -23,6 +24,7 @@ import io.serviceregistry.proto.v1.TransactResponse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A stub gRPC server with fixed responses for the {@link CliCdsTrainingRun}, because the node may not be installed with registryctl. */
@@ -38,7 +40,8 @@ final class StubGrpcServer {
     public static void main(String[] args) throws IOException {
         int exitCode = CliCdsTrainingRun.run("certs init certs --cluster a n1=127.0.0.1")
                 | CliCdsTrainingRun.run("token new a --out token");
-        System.out.println(PORTS + start(null) + ' ' + start(new CertsFolder(Path.of("certs"))));
+        Terminal.ofProcess(false, false, Map.of())
+                .print(PORTS + start(null) + ' ' + start(new CertsFolder(Path.of("certs"))));
         System.in.readAllBytes();
         System.exit(exitCode);
     }
