@@ -98,7 +98,7 @@
       <id>boot-3.4</id>
       <properties>
         <boot.version>3.4.7</boot.version>
-        <cloud.version>2024.0.2</cloud.version>
+        <cloud.version>2024.0.1</cloud.version>
         <reactive-gateway>spring-cloud-starter-gateway</reactive-gateway>
         <servlet-gateway>spring-cloud-gateway-server-mvc</servlet-gateway>
       </properties>
