@@ -3,6 +3,7 @@ package io.serviceregistry.cli.command.cluster;
 import io.serviceregistry.cli.cluster.ClusterStatusCollector;
 import io.serviceregistry.cli.cluster.ClusterStatusReport;
 import io.serviceregistry.cli.cluster.MemberDescriptor;
+import io.serviceregistry.cli.cluster.MemberStatusReport;
 import io.serviceregistry.cli.command.common.CliCredentials;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.local.LocalCluster;
@@ -136,6 +137,29 @@ final class ClusterInspector implements AutoCloseable {
 
     ClusterStatusReport compare() {
         return check.compare(targets.get()).withLocalReplicas(localReplicas.get());
+    }
+
+    /** Returns the address of a healthy node of the report if its cluster now has other members than the report. */
+    Optional<String> findNodeWithOtherMembers(ClusterStatusReport report) {
+        List<String> ids =
+                report.members().stream().map(MemberStatusReport::id).sorted().toList();
+        return report.members().stream()
+                .filter(MemberStatusReport::healthy)
+                .map(member -> member.descriptor().grpc())
+                .findFirst()
+                .filter(address -> !findMemberIds(address).orElse(ids).equals(ids));
+    }
+
+    private Optional<List<String>> findMemberIds(String address) {
+        try {
+            var listed = AdminCalls.of(client).at(address).call(AdminServiceGrpc.getListMembersMethod());
+            return Optional.of(listed.getMembersList().stream()
+                    .map(Member::getNodeId)
+                    .sorted()
+                    .toList());
+        } catch (RegistryException e) {
+            return Optional.empty();
+        }
     }
 
     /** Returns true if the node at this address reports that it is ready. */

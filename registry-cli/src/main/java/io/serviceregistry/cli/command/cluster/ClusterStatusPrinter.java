@@ -3,6 +3,7 @@ package io.serviceregistry.cli.command.cluster;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.cluster.ClusterStatusReport;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
+import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.Terminal;
 import io.serviceregistry.cli.output.json.NodeStatusJson;
@@ -59,14 +60,23 @@ record ClusterStatusPrinter(CliInvocationContext session, UnaryOperator<ObjectNo
     private ClusterInspector inspection() {
         Optional<List<String>> explicit = session.explicitAddresses();
         if (explicit.isEmpty()) {
-            return ClusterInspector.of(session, session.localCluster());
+            return inspection(session.localCluster());
         }
         Duration timeout = session.options().timeout();
         return session.findLocalCluster()
                 .filter(cluster -> cluster.spec().allGrpcAddresses().containsAll(explicit.get()))
                 .filter(cluster -> cluster.isRunning()
                         || explicit.get().stream().noneMatch(address -> ClusterInspector.isListening(address, timeout)))
-                .map(cluster -> ClusterInspector.of(session, cluster))
+                .map(this::inspection)
                 .orElseGet(() -> ClusterInspector.of(session, explicit.get()));
+    }
+
+    /** Inspects a local cluster like any other if members have been added or removed, because its files list only the original ones. */
+    private ClusterInspector inspection(LocalCluster cluster) {
+        try (ClusterInspector original = ClusterInspector.of(session, cluster)) {
+            return original.findNodeWithOtherMembers(original.poll())
+                    .map(address -> ClusterInspector.of(session, List.of(address)))
+                    .orElseGet(() -> ClusterInspector.of(session, cluster));
+        }
     }
 }
