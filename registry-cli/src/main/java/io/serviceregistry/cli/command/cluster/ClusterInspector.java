@@ -56,11 +56,8 @@ final class ClusterInspector implements AutoCloseable {
             @Nullable RegistryClient relay) {
         this.timeout = session.options().timeout(); // on a busy machine even a status request can take seconds
         this.client = session.connectToEach(addresses, credentials);
-        this.executor = Executors.newCachedThreadPool(task -> {
-            Thread thread = new Thread(task, "probe");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.executor = Executors.newCachedThreadPool(
+                Thread.ofPlatform().name("probe").daemon().factory());
         this.check = new ClusterStatusCollector(this::fetch, executor, session.clock(), timeout);
         this.targets = targets;
         this.localReplicas = localReplicas;
