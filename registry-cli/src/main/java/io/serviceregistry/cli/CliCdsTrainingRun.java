@@ -39,6 +39,9 @@ final class CliCdsTrainingRun {
                 .split(" ", -1);
         Files.writeString(
                 Path.of("agent.yaml"), "services: [{service: a, endpoint: 'http://127.0.0.1:1', checks: [http: /]}]");
+        // As the launcher does. Every command then looks for a local cluster.
+        System.setProperty("registryctl.node-jars", "lib");
+        System.setProperty("registryctl.local-cluster", "local-cluster");
         String plaintext = "--timeout 1m --address 127.0.0.1:" + ports[1];
         String secure = "--timeout 1m --ca certs/ca.pem --token-file token --address 127.0.0.1:" + ports[2];
         int exitCode = 0;

@@ -5,8 +5,13 @@ import io.grpc.NameResolverRegistry;
 import io.netty.buffer.ByteBufAllocator;
 import io.serviceregistry.client.internal.DependencyCheck;
 import io.serviceregistry.proto.v1.Types;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.net.ProxySelector;
+import java.nio.channels.SocketChannel;
 import java.text.DecimalFormatSymbols;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +29,7 @@ final class LibraryPreloader {
     private static @Nullable Logger grpcLogger;
 
     private final CompletableFuture<Void> done =
-            CompletableFuture.runAsync(this::preload, task -> new Thread(task, "preloader").start());
+            CompletableFuture.runAsync(this::preload, LibraryPreloader::startThread);
     private volatile boolean finishing;
 
     private LibraryPreloader() {}
@@ -38,6 +43,25 @@ final class LibraryPreloader {
     void finish() {
         finishing = true;
         done.join();
+    }
+
+    private static void startThread(Runnable libraries) {
+        Thread.ofPlatform().name("preloader").daemon().start(() -> {
+            libraries.run();
+            preloadJdk();
+        });
+    }
+
+    /** Initializes what a connection needs of the JDK. This is safe while the command runs. */
+    private static void preloadJdk() {
+        var unusedOrder = Comparator.comparing(Object::toString);
+        var unusedAddress = InetAddress.getLoopbackAddress();
+        var unusedProxies = ProxySelector.getDefault();
+        try (SocketChannel socket = SocketChannel.open()) {
+            var unusedOptions = socket.supportedOptions();
+        } catch (IOException e) {
+            // The command reports this if it needs a socket.
+        }
     }
 
     private void preload() {

@@ -1,6 +1,12 @@
 package io.serviceregistry.cli.output;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,7 +26,7 @@ public final class TerminalEscaper {
 
     /** Returns the JSON as a single line that is safe to print to a terminal. Escaping does not change the parsed values. */
     public static String json(JsonNode json) {
-        return ESCAPED.matcher(json.toString())
+        return ESCAPED.matcher(serialize(json))
                 .replaceAll(found ->
                         found.group().chars().mapToObj("\\\\u%04x"::formatted).collect(Collectors.joining()));
     }
@@ -36,6 +42,19 @@ public final class TerminalEscaper {
                 .matcher(yaml)
                 .replaceAll(found -> (found.group().length() == 1 ? "\\\\u%04X" : "\\\\U%08X")
                         .formatted(found.group().codePointAt(0)));
+    }
+
+    /** {@link JsonNode#toString} would create an object mapper, which loads 350 classes. */
+    private static String serialize(JsonNode json) {
+        StringWriter text = new StringWriter();
+        try (JsonParser tokens = json.traverse();
+                JsonGenerator generator = new JsonFactory().createGenerator(text)) {
+            tokens.nextToken();
+            generator.copyCurrentStructure(tokens);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return text.toString();
     }
 
     private static String escapeCharacter(String character) {

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import org.junit.jupiter.api.Test;
 
 class TerminalEscaperTest {
@@ -14,5 +18,22 @@ class TerminalEscaperTest {
         JsonNode json = new ObjectMapper().readTree(escaped);
 
         assertThat(TerminalEscaper.json(json)).isEqualTo(escaped);
+    }
+
+    @Test
+    void jsonHasTheValuesThatJacksonWrites() {
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("long", Long.MAX_VALUE)
+                .put("unsigned", new BigInteger("18446744073709551615"))
+                .put("decimal", new BigDecimal("33.30"))
+                .put("double", 0.1)
+                .put("float", 0.1f)
+                .put("undefined", Double.NaN)
+                .put("bytes", new byte[] {0, -1})
+                .putNull("none");
+        json.putArray("list").add(true).addObject();
+
+        assertThat(TerminalEscaper.json(json)).isEqualTo(json.toString());
     }
 }

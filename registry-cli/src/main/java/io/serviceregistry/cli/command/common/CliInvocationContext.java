@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The state of one {@code registryctl} invocation. Gives commands their global options, terminal, clients and local cluster. */
@@ -166,13 +167,13 @@ public final class CliInvocationContext {
 
     /** Returns the addresses from {@code --address} or {@code REGISTRY_ADDRESSES}, or empty if neither is set. */
     public Optional<List<String>> explicitAddresses() {
-        return Optional.of(options.addresses())
-                .filter(given -> !given.isEmpty())
-                .or(() -> context.variable("REGISTRY_ADDRESSES").map(value -> List.of(value.split(","))))
-                .map(named -> named.stream()
-                        .map(String::strip)
-                        .filter(address -> !address.isEmpty())
-                        .toList());
+        Optional<String> given = options.addresses().isEmpty()
+                ? context.variable("REGISTRY_ADDRESSES")
+                : Optional.of(String.join(",", options.addresses()));
+        return given.map(list -> Stream.of(list.split(","))
+                .map(String::strip)
+                .filter(address -> !address.isEmpty())
+                .toList());
     }
 
     /** Returns the addresses of all known nodes, including stopped nodes of the local cluster. */
