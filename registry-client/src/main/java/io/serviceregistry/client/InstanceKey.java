@@ -1,7 +1,6 @@
 package io.serviceregistry.client;
 
 import io.serviceregistry.internal.ServiceName;
-import java.util.Comparator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param instanceId the id of the instance, unique within the service
  */
 public record InstanceKey(String namespace, String service, String instanceId) implements Comparable<InstanceKey> {
-
-    private static final Comparator<InstanceKey> ORDER = Comparator.comparing(InstanceKey::comparedNamespace)
-            .thenComparing(InstanceKey::service)
-            .thenComparing(InstanceKey::instanceId);
 
     /** The namespace of a client for which none is configured. */
     public static final String DEFAULT_NAMESPACE = "default";
@@ -42,7 +37,11 @@ public record InstanceKey(String namespace, String service, String instanceId) i
     /** Compares by namespace, then by service, then by instance id. */
     @Override
     public int compareTo(InstanceKey other) {
-        return ORDER.compare(this, other);
+        int order = comparedNamespace().compareTo(other.comparedNamespace());
+        if (order == 0) {
+            order = service.compareTo(other.service);
+        }
+        return order == 0 ? instanceId.compareTo(other.instanceId) : order;
     }
 
     @Override

@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens watch streams over gRPC. The next response is requested only after the previous one was processed, so the backlog of a slow client
- * stays on the node, which limits it.
+ * Opens watch streams over gRPC. A further response is requested only after one was processed, so the backlog of a slow client stays on
+ * the node, which limits it.
  *
  * <p>The watches on one connection share their bookmark messages. Each reader receives its bookmark as if on its own stream.
  */
@@ -34,6 +34,9 @@ public final class GrpcWatchStreams implements WatchStreams {
 
     /** Time after which a connection that has not started a stream is considered full. A false positive costs one extra connection. */
     private static final long QUEUED_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Lets gRPC parse the next responses of a large snapshot while the scheduler processes one. A response has about 8 KiB. */
+    private static final int MAX_UNPROCESSED_RESPONSES = 8;
 
     private final WatchConnectionPool connections;
     private final SerialScheduler scheduler;
@@ -183,7 +186,7 @@ public final class GrpcWatchStreams implements WatchStreams {
         @Override
         public void beforeStart(ClientCallStreamObserver<WatchRequest> requestStream) {
             call = requestStream;
-            requestStream.disableAutoRequestWithInitial(1);
+            requestStream.disableAutoRequestWithInitial(MAX_UNPROCESSED_RESPONSES);
         }
 
         void cancel(String why) {
