@@ -91,7 +91,7 @@ public record InstanceResource(InstanceSpec spec, long leaseId) implements Manag
 
     @Override
     public boolean isOwnedBy(ApplySet set) {
-        return mark().equals(set.name() + markSuffix());
+        return !mark().isEmpty() && mark().equals(set.name() + markSuffix());
     }
 
     @Override

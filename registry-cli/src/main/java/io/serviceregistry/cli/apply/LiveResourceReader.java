@@ -118,12 +118,14 @@ public final class LiveResourceReader {
     public List<ManagedResource> ownedBy(ApplySet set, Collection<String> namespaces) {
         Set<String> withKeys = new TreeSet<>(namespaces);
         findKeyStore().ifPresent(store -> withKeys.addAll(store.namespaces()));
-        return Stream.concat(
-                        Stream.concat(
-                                        withKeys.stream().map(this::readableKeys),
-                                        namespaces.stream().map(this::readableInstances))
-                                .flatMap(List::stream),
-                        permissions.isAdmin() ? grants().stream() : Stream.<ManagedResource>empty())
+        var keys =
+                CompletableFuture.supplyAsync(() -> owned(set, withKeys.stream().map(this::readableKeys)));
+        var instances = owned(set, namespaces.stream().map(this::readableInstances));
+        return owned(set, Stream.of(BulkWrites.await(keys), instances, permissions.isAdmin() ? grants() : List.of()));
+    }
+
+    private static List<ManagedResource> owned(ApplySet set, Stream<List<ManagedResource>> listings) {
+        return listings.flatMap(List::stream)
                 .filter(resource -> resource.isOwnedBy(set))
                 .toList();
     }
