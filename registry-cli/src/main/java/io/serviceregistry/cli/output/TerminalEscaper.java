@@ -44,7 +44,7 @@ public final class TerminalEscaper {
                         .formatted(found.group().codePointAt(0)));
     }
 
-    /** {@link JsonNode#toString} would create an object mapper, which loads 350 classes. */
+    /** {@link JsonNode#toString} would create an object mapper, which loads 350 classes. The tree must contain no missing node or POJO. */
     private static String serialize(JsonNode json) {
         StringWriter text = new StringWriter();
         try (JsonParser tokens = json.traverse();
