@@ -54,10 +54,9 @@ final class EagerCommitAppender extends CatchUpAppender {
 
     @Override
     public void notifyLogAppender() {
+        delay.onCommitted(committed());
         if (!delay.isActive() || hasAppendEntries()) {
             super.notifyLogAppender();
-        } else {
-            delay.onCommitted(committed());
         }
     }
 
@@ -96,8 +95,11 @@ final class EagerCommitAppender extends CatchUpAppender {
         if (remaining > 0) {
             return Math.min(wait, remaining);
         }
-        boolean polls = delay.isActive() || (isBehind() && !hasPendingDataRequests() && isResponsive());
-        return polls ? Math.min(wait, POLL_MILLIS) : wait;
+        if (isBehind() && !hasPendingDataRequests() && isResponsive()) {
+            return Math.min(wait, POLL_MILLIS);
+        }
+        // The next commit will not wake this thread, but is not due before a whole wait has passed.
+        return delay.isActive() ? Math.min(wait, CommitDelay.MAX_WAIT_MILLIS) : wait;
     }
 
     private boolean shouldAnnounceCommit() {
