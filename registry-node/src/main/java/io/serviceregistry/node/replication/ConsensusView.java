@@ -47,7 +47,7 @@ public interface ConsensusView {
     /** Returns the highest log index known to be committed, or 0 if the Raft server is not running. */
     long commitIndex();
 
-    /** Hints that a read on another node waits for a commit index, which a busy leader would otherwise send with its next entries. */
+    /** Hints that a call on another node waits for a commit index, which a busy leader would otherwise send with its next entries. */
     default void announceCommit(long index) {}
 
     /** Returns the highest log index applied on this node, including internal Raft entries, or 0 if the Raft server is not running. */

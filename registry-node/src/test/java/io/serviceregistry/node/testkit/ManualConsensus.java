@@ -17,6 +17,7 @@ public final class ManualConsensus implements ConsensusView {
     private boolean trusted = true;
     private long readyTerm;
     private long commitIndex;
+    private long announcedIndex;
     private Optional<SortedSet<String>> voters;
 
     /** Creates a follower at term 0 with no known leader. */
@@ -118,6 +119,16 @@ public final class ManualConsensus implements ConsensusView {
     @Override
     public long commitIndex() {
         return commitIndex;
+    }
+
+    @Override
+    public void announceCommit(long index) {
+        announcedIndex = index;
+    }
+
+    /** Returns the last index that was announced, or 0. */
+    public long announcedIndex() {
+        return announcedIndex;
     }
 
     @Override

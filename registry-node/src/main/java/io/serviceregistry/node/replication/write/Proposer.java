@@ -1,11 +1,14 @@
 package io.serviceregistry.node.replication.write;
 
 import io.serviceregistry.node.core.cluster.AdoptSettings;
+import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.lease.BeginTerm;
+import io.serviceregistry.node.core.lock.CloseSession;
+import io.serviceregistry.node.core.lock.ReleaseLock;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.ConsensusView;
@@ -335,6 +338,12 @@ final class Proposer {
         return rows;
     }
 
+    /** Returns true if a linearizable read or a request for a lock may wait until another node has applied the write. */
+    private static boolean isAwaitedElsewhere(PendingWrite write) {
+        Command command = write.command().command();
+        return command instanceof Barrier || command instanceof ReleaseLock || command instanceof CloseSession;
+    }
+
     private void propose(LogEntry entry, List<PendingWrite> writes, int offset) {
         entries.increment();
         commandCount.add(entry.commands().size());
@@ -351,12 +360,16 @@ final class Proposer {
         if (heavy) {
             heavyCommands.onProposed(applied, proposedAtNanos);
         }
+        boolean awaited = writes.stream().anyMatch(Proposer::isAwaitedElsewhere);
         // This callback runs on the apply thread or under a Raft lock, so it only hands work to other threads.
         var unused = applied.whenComplete((results, failure) -> {
             termRows.addAndGet(-rows);
             termInFlight.decrementAndGet();
             if (heavy || tasksWaiting || !queues.isEmpty()) {
                 queues.signal();
+            }
+            if (awaited && failure == null) {
+                consensus.announceCommit(consensus.commitIndex());
             }
             callers.complete(i -> {
                 if (failure == null) {

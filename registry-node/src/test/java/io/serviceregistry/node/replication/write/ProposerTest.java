@@ -13,8 +13,11 @@ import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.RenewLeases;
+import io.serviceregistry.node.core.lock.CloseSession;
+import io.serviceregistry.node.core.lock.ReleaseLock;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.lease.LeaseExpirer;
@@ -50,6 +53,25 @@ class ProposerTest {
     private final RecordingTask task = new RecordingTask();
     private final List<PendingWrite> failed = new ArrayList<>();
     private Proposer proposer = proposer(ClusterSettings.DEFAULT);
+
+    @Test
+    void announcesACommitOnlyIfACallOnAnotherNodeMayWaitForIt() {
+        consensus.becomeLeader(4);
+
+        assertThat(announces(new RenewLeases(new long[] {1}))).isFalse();
+        assertThat(announces(new Barrier())).isTrue();
+        assertThat(announces(new ReleaseLock(new QualifiedName("default", "lock"), 1)))
+                .isTrue();
+        assertThat(announces(new CloseSession("default", 1))).isTrue();
+    }
+
+    private boolean announces(Command command) {
+        offered(WritePriority.LEAVE, command);
+        runRound();
+        consensus.setCommitIndex(consensus.commitIndex() + 1);
+        log.commit();
+        return consensus.announcedIndex() == consensus.commitIndex();
+    }
 
     @Nested
     class Terms {
