@@ -49,9 +49,10 @@ final class CommitDelay {
         lastSent = lastIndex;
     }
 
-    /** Starts the wait for the next entries if the leader's commit index has advanced. */
+    /** Starts the wait for the next entries if the leader's commit index has advanced, unless an earlier index is still waiting. */
     void onCommitted(long index) {
-        if (committed.getAndAccumulate(index, Math::max) < index) {
+        long previous = committed.getAndAccumulate(index, Math::max);
+        if (previous < index && previous <= announced) {
             dueNanos = clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(MAX_WAIT_MILLIS);
         }
     }

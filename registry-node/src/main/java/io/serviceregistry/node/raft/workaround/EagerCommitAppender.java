@@ -7,6 +7,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * once all are acknowledged. Ratis still sends a heartbeat for each new entry while its window is full; this class sends only those that
  * are due.
  *
- * <p>While a {@link CommitDelay} is active, only new entries wake the appender. If none come, it sends the commit index when that is due.
+ * <p>While a {@link CommitDelay} is active, only new entries and an overdue commit index wake the appender.
  *
  * <p>Confined to the appender's thread, except for {@link #getWaitTimeMs}, {@link #notifyLogAppender} and {@link #announce}.
  */
@@ -36,6 +37,7 @@ final class EagerCommitAppender extends CatchUpAppender {
     private static final long POLL_MILLIS = 2;
 
     private final CommitDelay delay;
+    private final AwaitForSignal signal = new RememberedSignal();
 
     EagerCommitAppender(RaftServer.Division server, LeaderState leaderState, FollowerInfo follower, Clock clock) {
         super(server, leaderState, follower, clock);
@@ -53,9 +55,14 @@ final class EagerCommitAppender extends CatchUpAppender {
     }
 
     @Override
+    public AwaitForSignal getEventAwaitForSignal() {
+        return signal;
+    }
+
+    @Override
     public void notifyLogAppender() {
         delay.onCommitted(committed());
-        if (!delay.isActive() || hasAppendEntries()) {
+        if (!delay.isActive() || hasAppendEntries() || (isBehind() && delay.remainingMillis() == 0)) {
             super.notifyLogAppender();
         }
     }

@@ -86,6 +86,18 @@ class CommitDelayTest {
     }
 
     @Test
+    void aLaterCommitDoesNotExtendTheWaitOfAnEarlierOne() {
+        sendInTime(20);
+        delay.onEntriesSent(index + 1);
+        delay.onCommitted(index);
+
+        clock.advance(Duration.ofMillis(8));
+        delay.onCommitted(index + 1);
+
+        assertThat(delay.remainingMillis()).isEqualTo(2);
+    }
+
+    @Test
     void aReadEndsTheWait() {
         sendInTime(20);
         delay.onCommitted(index);
