@@ -135,6 +135,7 @@ paths:
         - {$ref: "#/components/parameters/SmallOrder"}
         - {$ref: "#/components/parameters/SmallLimit"}
         - {$ref: "#/components/parameters/SmallTag"}
+        - {$ref: "#/components/parameters/SmallSelector"}
         - {$ref: "#/components/parameters/SmallConsistency"}
       responses:
         "200":
@@ -175,6 +176,7 @@ paths:
         - {$ref: "#/components/parameters/SmallOrder"}
         - {$ref: "#/components/parameters/SmallLimit"}
         - {$ref: "#/components/parameters/SmallTag"}
+        - {$ref: "#/components/parameters/SmallSelector"}
         - {$ref: "#/components/parameters/SmallConsistency"}
       responses:
         "200":
@@ -238,6 +240,7 @@ components:
       schema: {type: string, enum: [id, round_robin, random, weighted], default: id}
     SmallLimit: {name: limit, in: query, description: The maximum number of instances., schema: {type: integer, minimum: 1, maximum: 100000}}
     SmallTag: {name: tag, in: query, description: Only instances with this tag. Repeat it to require several., schema: {type: array, items: {type: string}}}
+    SmallSelector: {name: selector, in: query, description: "Only instances that match this selector, such as `zone=a,!canary`.", schema: {type: string}}
     SmallConsistency:
       name: consistency
       in: query

@@ -8,6 +8,7 @@ import io.serviceregistry.node.api.operation.DiscoveryQuery.PageRequest;
 import io.serviceregistry.node.api.operation.DiscoveryQuery.PreferredZone;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
+import io.serviceregistry.node.api.validation.SelectorParser;
 import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +16,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The query parameters of a lookup in the simple HTTP API: {@code order}, {@code limit}, {@code tag}, {@code meta.*} and
- * {@code consistency}. Other parameters are ignored.
+ * The query parameters of a lookup in the simple HTTP API: {@code order}, {@code limit}, {@code tag}, {@code meta.*},
+ * {@code selector} and {@code consistency}. Other parameters are ignored.
  *
  * @param limit the maximum number of instances, applied after ordering
  */
@@ -68,7 +69,7 @@ record DiscoverParameters(DiscoveryQuery query, InstanceOrder order, int limit) 
         return Integer.parseInt(given);
     }
 
-    /** Returns a selector with one term for each tag and metadata parameter. An instance must match all terms. */
+    /** Returns the caller's selector, with one more term for each tag and metadata parameter. An instance must match all terms. */
     private static String selector(QueryParams parameters) {
         List<String> terms = new ArrayList<>();
         parameters.forEach((name, value) -> {
@@ -76,6 +77,9 @@ record DiscoverParameters(DiscoveryQuery query, InstanceOrder order, int limit) 
                 terms.add(requireWord("tag", value));
             } else if (name.startsWith(META)) {
                 terms.add("metadata." + requireWord(name, name.substring(META.length())) + '=' + quoted(value));
+            } else if (name.equals("selector") && !value.isBlank()) {
+                var unused = SelectorParser.parse(name, value); // reports an error in the caller's own text
+                terms.add(value);
             }
         });
         return String.join(",", terms);

@@ -281,6 +281,7 @@ class InvalidSimpleApiRequestsTest {
                 "/discover/a?tag=                    | tag",
                 "/discover/a?tag=b,c                 | tag",
                 "/discover/a?tag=b%20in%20(c)        | tag",
+                "/discover/a?selector=zone%20in%20(a | selector",
                 "/discover/a?meta.=1                 | meta.",
                 "/discover/a?meta.x)=1               | meta.x)",
                 "/services/a/instances?order=first   | order",

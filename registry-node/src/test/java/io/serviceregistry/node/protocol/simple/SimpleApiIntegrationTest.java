@@ -394,6 +394,9 @@ class SimpleApiIntegrationTest {
             assertThat(addresses("?meta.version=2")).containsExactly("10.0.0.2:80");
             assertThat(addresses("?meta.note=a%20%22b%22,%20c")).containsExactly("10.0.0.2:80");
             assertThat(addresses("?tag=canary&meta.version=2")).isEmpty();
+            assertThat(addresses("?selector=blue,!canary")).containsExactly("10.0.0.2:80");
+            assertThat(addresses("?selector=version=2&tag=canary")).isEmpty();
+            assertThat(addresses("?selector=&tag=canary")).containsExactly("10.0.0.1:80");
             assertThat(addresses("?limit=1")).containsExactly("10.0.0.1:80");
             assertThat(addresses("?colour=red")).hasSize(2);
         }
