@@ -154,7 +154,11 @@ final class InProcessCluster implements AutoCloseable {
 
     /** Returns a cluster whose nodes the test starts one by one. */
     static InProcessCluster stopped(int nodes, Path directory, String settings) {
-        InProcessCluster cluster = new InProcessCluster(directory, CLUSTER_ID, nodes, settings);
+        return stopped(nodes, directory, settings, CLUSTER_ID);
+    }
+
+    static InProcessCluster stopped(int nodes, Path directory, String settings, String clusterId) {
+        InProcessCluster cluster = new InProcessCluster(directory, clusterId, nodes, settings);
         cluster.ids.forEach(id -> cluster.channels.put(id, cluster.newChannel(id)));
         return cluster;
     }

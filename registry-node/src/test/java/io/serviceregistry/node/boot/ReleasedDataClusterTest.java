@@ -7,6 +7,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.serviceregistry.internal.ReplicaFeatureLevels;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.datadir.BackupRestore;
+import io.serviceregistry.node.datadir.RestoreOptions;
 import io.serviceregistry.node.testkit.Released;
 import io.serviceregistry.proto.v1.BackupRequest;
 import io.serviceregistry.testkit.NodeProcesses;
@@ -80,8 +82,15 @@ class ReleasedDataClusterTest {
     @ParameterizedTest
     @MethodSource("releases")
     void restoresTheBackupOfAReleaseWithoutLoss(Path release) throws Exception {
-        Optional<Path> backup = Optional.of(release.resolve(BACKUP));
-        try (InProcessCluster nodes = new InProcessCluster(1, directory, SETTINGS, "restored", backup)) {
+        try (InProcessCluster nodes = InProcessCluster.stopped(1, directory, SETTINGS, "restored")) {
+            // The addresses in the backup are not probed, because another test may use these ports now.
+            BackupRestore.run(
+                    nodes.config("n1"),
+                    release.resolve(BACKUP),
+                    RestoreOptions.DEFAULT,
+                    (_, _, _, _) -> Optional.empty(),
+                    _ -> {});
+            nodes.start("n1");
             awaitReady(nodes, "n1");
             assertThat(withoutCounters(catalog(nodes, "n1").text()))
                     .isEqualTo(withoutCounters(Files.readString(release.resolve(EXPECTED_STATE))));
