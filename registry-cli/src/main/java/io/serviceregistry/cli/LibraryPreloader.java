@@ -54,6 +54,7 @@ final class LibraryPreloader {
 
     /** Initializes what a connection needs of the JDK. This is safe while the command runs. */
     private static void preloadJdk() {
+        // No class archive contains this method's serializable lambda, which the client uses to choose a node.
         var unusedOrder = Comparator.comparing(Object::toString);
         var unusedAddress = InetAddress.getLoopbackAddress();
         var unusedProxies = ProxySelector.getDefault();

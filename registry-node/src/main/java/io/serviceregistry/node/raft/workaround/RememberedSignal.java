@@ -23,7 +23,7 @@ final class RememberedSignal extends AwaitForSignal {
         signals.drainPermits();
     }
 
-    /** Without a timeout, returns at once and ignores an interrupt, as Ratis does. */
+    /** If the time is not positive, returns at once and ignores an interrupt, as Ratis does. */
     @Override
     public boolean await(long time, TimeUnit unit) throws InterruptedException {
         boolean signalled = time > 0 && signals.tryAcquire(time, unit);
