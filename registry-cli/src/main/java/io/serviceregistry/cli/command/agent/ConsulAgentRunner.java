@@ -139,8 +139,8 @@ final class ConsulAgentRunner {
                 node);
         ConsulAgent created = new ConsulAgent(options, config, upstream, checks, session.clock(), log);
         // Bind first, so that a second agent fails before it touches the state of the running one.
-        Optional<String> urls =
-                findPort().map(port -> new ConsulProxyServer(api, created, upstream, onLeave).listen(port));
+        Optional<String> urls = findPort()
+                .map(port -> new ConsulProxyServer(api, created, upstream, session.clock(), onLeave).listen(port));
         try {
             created.start(
                     new UpstreamNodeFinder(

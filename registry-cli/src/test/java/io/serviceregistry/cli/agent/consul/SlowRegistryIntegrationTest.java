@@ -47,7 +47,9 @@ class SlowRegistryIntegrationTest {
     /** Longer than the agent ever waits if it has a fallback. */
     private static final Duration SLOW = Duration.ofSeconds(4);
 
+    /** Only the cache has this clock. A jump of the upstream's clock would time out the agent's own requests, as in an outage. */
     private final ManualClock cacheClock = new ManualClock();
+
     private final AgentListener listener = new AgentListener(
             "Consul API", "consul-api", new AgentListenAddresses("--consul-bind", List.of(), List.of()), line -> {});
     private final ExecutorService handlers = Executors.newCachedThreadPool();
@@ -72,14 +74,14 @@ class SlowRegistryIntegrationTest {
         registry.start();
         String address = "127.0.0.1:" + registry.getAddress().getPort();
         ConsulUpstream upstream =
-                new ConsulUpstream(listener.loop(), cacheClock, new AgentIdentity(null, null, null), "h1");
+                new ConsulUpstream(listener.loop(), new ManualClock(), new AgentIdentity(null, null, null), "h1");
         var options =
                 new ConsulAgentOptions(List.of(), "h1", "", Duration.ofMinutes(5), folder, false, false, List.of());
         client = RegistryClient.builder().addresses(address).build();
         checks = new AgentCheckRunner(client, line -> {});
         agent = new ConsulAgent(options, options.readConfig(), upstream, checks, new SystemCliClock(), line -> {});
         agent.start(new UpstreamNodeFinder(client, List.of(), List.of(address), upstream), 0);
-        url = new ConsulProxyServer(listener, agent, upstream, () -> {}).listen(0);
+        url = new ConsulProxyServer(listener, agent, upstream, cacheClock, () -> {}).listen(0);
         await().atMost(Duration.ofMinutes(1)).until(agent::isRegistered);
     }
 

@@ -10,6 +10,7 @@ import io.serviceregistry.cli.agent.consul.ConsulAgent;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulUpstream;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.time.CliClock;
 import java.io.IOException;
 
 /** The HTTP server of the agent's Consul API. Limits the number and the memory of the requests of all connections. */
@@ -35,9 +36,10 @@ public final class ConsulProxyServer {
     int pending;
 
     /** Creates the server. {@code onLeave} runs after the node has left at the request of a caller. */
-    public ConsulProxyServer(AgentListener listener, ConsulAgent agent, ConsulUpstream upstream, Runnable onLeave) {
+    public ConsulProxyServer(
+            AgentListener listener, ConsulAgent agent, ConsulUpstream upstream, CliClock cacheClock, Runnable onLeave) {
         this.listener = listener;
-        this.reads = new ConsulProxyReads(agent, upstream);
+        this.reads = new ConsulProxyReads(agent, upstream, cacheClock);
         this.routes = new ConsulProxyRoutes(listener.addresses(), agent, upstream, reads, onLeave);
         this.lateReads = new LateReads(agent::mayReachRegistry);
     }

@@ -63,10 +63,6 @@ public final class ConsulUpstream {
         return identity;
     }
 
-    public CliClock clock() {
-        return clock;
-    }
-
     public String consulNode() {
         return consulNode;
     }
