@@ -87,7 +87,9 @@ class PassingOnlyClusterTest {
         try (RunningCommand discover = run("discover slow --passing");
                 ServiceView view = client.view(ViewQuery.of("slow").withPassingOnly())) {
             assertThat(discover.awaitExit()).isZero();
-            assertThat(discover.printed().out()).contains("none matches").doesNotContain("a1");
+            assertThat(discover.printed().out())
+                    .contains("its instances are unhealthy")
+                    .doesNotContain("a1");
             assertThat(view.awaitSynced(PATIENCE).whyNoneHealthy()).contains(EmptyReason.FILTERED_OUT);
         }
     }

@@ -124,7 +124,7 @@ public final class HistoryCliCommand extends CliCommand {
 
     private void print(List<HistoryEntry> entries, boolean more) {
         if (entries.isEmpty()) {
-            session.terminal().print("No changes recorded.");
+            session.terminal().print("No changes of instances are recorded.");
         } else {
             session.terminal().print(IncidentFormatter.history(entries, service.isEmpty()));
         }

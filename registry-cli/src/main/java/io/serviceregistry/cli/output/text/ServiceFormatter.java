@@ -80,7 +80,7 @@ public final class ServiceFormatter {
             case ALL_LAPSED -> "every instance's lease has expired";
             case ALL_DRAINING -> "every live instance that matches is draining or out of service";
             case FILTERED_OUT ->
-                "there are instances, but none matches the selector and the health filter; try --all without a selector";
+                "its instances are unhealthy, or the selector excludes them; --all without a selector lists them";
             case UNRECOGNIZED -> "the registry returned a reason that this version of registryctl does not recognize";
         };
         return "No instances of " + found.service() + ": " + why
