@@ -68,9 +68,12 @@ def rest_clients_share_the_log_entries_of_their_renewals(space: Namespace) -> No
         # Leases that one entry has renewed expire at the same time.
         return len(remaining) == count and len(set(remaining)) <= count // 2
 
-    count = 16
+    # A renewal interval has ten half seconds. In each, an idle node writes the first renewal at once, and the others
+    # at its next tick.
+    count = 40
+    one_node = space.proxies()[:1]
     for number in range(count):
-        space.connect().register(id=str(number))
+        space.connect(one_node).register(id=str(number))
     eventually(most_leases_share_an_entry)
 
 
