@@ -64,6 +64,8 @@ public final class CallerAuthenticator {
     }
 
     void sweep() {
-        jwts.ifPresent(JwtAuthenticator::sweep);
+        if (jwts.isPresent()) { // a method reference would load the JWT library even if it is not used
+            jwts.orElseThrow().sweep();
+        }
     }
 }
