@@ -103,15 +103,16 @@ class Trial:
         self.kubernetes.create_service("web", IMPORT, selector={"app": "web"}, ipFamilyPolicy="RequireDualStack")
         self.kubernetes.create_pod("web-0", "10.1.0.100", "fd01::100", ready=False)
         self.registry.await_statuses("web", {"web-0": "DOWN"})
-        lease = self.registry.instances("web")["web-0"]["lease_id"]
-        self.kubernetes.set_ready("web-0", True)
-        self.registry.await_statuses("web", {"web-0": "UP"})
 
         def spec() -> Json:
             return dict(self.registry.instances("web")["web-0"]["spec"])
 
         uris = {"http": "http://10.1.0.100:8080", "http-ipv6": "http://[fd01::100]:8080"}
         soon(lambda: expect("endpoints", {each["name"]: each["uri"] for each in spec()["endpoints"]}, uris))
+        # Each address family has its own slice. If one arrives later, the bridge registers the instance again.
+        lease = self.registry.instances("web")["web-0"]["lease_id"]
+        self.kubernetes.set_ready("web-0", True)
+        self.registry.await_statuses("web", {"web-0": "UP"})
         expect("the zone", spec()["zone"], "zone-a")
         expect("the source", spec()["metadata"]["registry.source"], "kubernetes:prod")
         self.kubernetes.delete_pod("web-0", grace_seconds=600)
