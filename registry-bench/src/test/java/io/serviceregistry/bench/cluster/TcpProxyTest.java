@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.testkit.LinkConditions;
 import io.serviceregistry.testkit.TcpProxy;
+import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -120,6 +123,28 @@ class TcpProxyTest {
 
             assertThat(far.getInputStream().readAllBytes().length).isBetween(10_000, 12_000);
             assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofMillis(200));
+        }
+    }
+
+    @Test
+    void forwardsNoConnectionThatArrivesWhileItCloses() throws IOException {
+        try (ServerSocket server = server()) {
+            for (int i = 0; i < 50; i++) {
+                TcpProxy relay = relay(server);
+                InetSocketAddress at = relay.address();
+                connect(relay).close();
+                server.accept().close();
+
+                relay.reject();
+
+                assertThatThrownBy(() -> {
+                            try (Socket late = new Socket(at.getAddress(), at.getPort())) {
+                                late.setSoTimeout(10_000);
+                                new DataInputStream(late.getInputStream()).readByte();
+                            }
+                        })
+                        .isInstanceOfAny(SocketException.class, EOFException.class);
+            }
         }
     }
 

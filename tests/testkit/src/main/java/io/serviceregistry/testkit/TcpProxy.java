@@ -157,7 +157,9 @@ public final class TcpProxy implements AutoCloseable {
                 boolean stalled = stallsNewConnections; // read before hasConnections can return true
                 sockets.add(downstream);
                 acceptedConnections.increment();
-                if (!stalled) {
+                if (serverSocket.isClosed()) { // a blocked accept can still return a connection after close
+                    downstream.close();
+                } else if (!stalled) {
                     spawn(() -> connect(downstream));
                 }
             } catch (IOException e) {
