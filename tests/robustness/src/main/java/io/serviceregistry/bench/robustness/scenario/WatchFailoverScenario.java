@@ -12,6 +12,7 @@ import io.serviceregistry.bench.robustness.workload.ResumingWatcher;
 import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
 import io.serviceregistry.bench.robustness.workload.WatchUpdateCollector;
 import io.serviceregistry.client.InstanceFilter;
+import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceWatch;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceQuery;
@@ -51,7 +52,8 @@ public final class WatchFailoverScenario extends RobustnessScenario {
               snapshot-interval: 24h
             """;
 
-    private static final WatchQuery LIBRARY_QUERY = WatchQuery.of().withFilter(InstanceFilter.ALL);
+    private static final WatchQuery LIBRARY_QUERY =
+            WatchQuery.of().inNamespace(InstanceKey.DEFAULT_NAMESPACE).withFilter(InstanceFilter.ALL);
     private static final int WATCHERS = 100;
     private static final int SLOW = 10;
     private static final long SLOW_MILLIS = 400;
