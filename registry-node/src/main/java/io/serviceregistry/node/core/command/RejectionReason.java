@@ -77,7 +77,7 @@ public enum RejectionReason {
             46,
             "condition",
             "condition {} (counted from 0) does not hold: nothing was changed. If that operation attaches a key"
-                    + " to a session, a Consul client has locked the key, or locks are suspended"),
+                    + " to a session, then either a Consul client has locked the key or locks are suspended"),
     /** The key-value store has reached its maximum size in bytes. The detail is the limit. */
     KV_STORE_FULL(
             47, "limit", "the key-value store would exceed its limit of {} bytes: delete keys, or raise kv.max-size"),
