@@ -1,3 +1,4 @@
+import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
@@ -20,7 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * An application written for the released client library, with default settings. .ci/released-programs compiles and runs it
+ * An application written for the released client library, with default settings. The upgrade tests in .ci compile and run it
  * against that library while the cluster is upgraded from the release to the current version.
  *
  * <p>Keeps instances with short leases registered, and sequentially registers, looks up, watches and deregisters others.
@@ -44,12 +45,14 @@ final class ReleasedApplication {
         this.watch = client.watch(WatchQuery.of("kept", "passing"));
     }
 
-    /** Runs until the file named by the first argument exists. */
+    /** Takes the file whose creation ends the run, the addresses, and for a secure cluster the files of the CA and of the token. */
     public static void main(String[] arguments) throws Exception {
-        Path end = Path.of(arguments[0]);
-        try (RegistryClient client =
-                RegistryClient.builder().addresses(arguments[1].split(",")).build()) {
-            new ReleasedApplication(client).run(end);
+        var builder = RegistryClient.builder().addresses(arguments[1].split(","));
+        if (arguments.length > 2) {
+            builder.tls(ClientTls.trusting(Path.of(arguments[2]))).tokenFile(Path.of(arguments[3]));
+        }
+        try (RegistryClient client = builder.build()) {
+            new ReleasedApplication(client).run(Path.of(arguments[0]));
         }
     }
 

@@ -1,16 +1,16 @@
 """Runs the Python, Node.js and Go libraries of a release with default settings, while released-programs upgrades.
 
-    released_libraries.py CHECKOUT END_FILE URL...
+    released_libraries.py CHECKOUT END_FILE URL... [--ca FILE --token-file FILE]
 
 Each client registers an instance and watches the others. Once END_FILE exists, no lease may have expired, and all
 clients must still write and watch. Needs the modules of the client conformance suite on the PYTHONPATH.
 """
 
+import argparse
 import json
 import math
 import shutil
 import signal
-import sys
 from pathlib import Path
 
 from harness import WORK, Json, cleanup, equal, eventually, execute
@@ -20,38 +20,49 @@ CLIENTS_PER_LANGUAGE = 5
 INSTANCES = "/v1/namespaces/default/services/orders/instances?with_lease_state=true&filter=all"
 
 
-def read_field(url: str, field: str) -> Json:
+def read_field(options: argparse.Namespace, field: str) -> Json:
     """Returns a field of each instance, by instance id."""
-    found = json.loads(execute("curl", "-sSf", url + INSTANCES))["instances"]
+    credentials = []
+    if options.ca:
+        credentials = ["--cacert", options.ca, "--oauth2-bearer", options.token_file.read_text().strip()]
+    found = json.loads(execute("curl", "-sSf", *credentials, options.urls[0] + INSTANCES))["instances"]
     return {each["spec"]["key"]["instance_id"]: each[field] for each in found}
 
 
-def start_clients(libraries: Path, urls: list[str]) -> dict[str, Session]:
+def start_clients(options: argparse.Namespace) -> dict[str, Session]:
+    credentials = {"ca_file": options.ca, "token_file": options.token_file} if options.ca else {}
     clients = {}
     for language in "python", "node", "go":
-        driver = Driver(language, libraries=libraries)
+        driver = Driver(language, libraries=options.checkout / "registry-client")
         for number in range(CLIENTS_PER_LANGUAGE):
             name = f"{language}-{number}"
-            client = clients[name] = Session(driver, urls=urls)
+            client = clients[name] = Session(driver, urls=options.urls, **credentials)
             client.register(id=name, uri=f"http://{name}.test")
             client("watch", service="orders")
     return clients
 
 
-def main(checkout: str, end_file: str, *urls: str) -> None:
+def main() -> None:
+    parser = argparse.ArgumentParser()
+    parser.add_argument("checkout", type=Path)
+    parser.add_argument("end_file", type=Path)
+    parser.add_argument("urls", nargs="+")
+    parser.add_argument("--ca", type=Path)
+    parser.add_argument("--token-file", type=Path)
+    options = parser.parse_args()
     shutil.rmtree(WORK, ignore_errors=True)
     WORK.mkdir(parents=True)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     with cleanup:
-        clients = start_clients(Path(checkout, "registry-client"), list(urls))
+        clients = start_clients(options)
         for client in clients.values():
             client.await_instances(" ".join(sorted(clients)))
-        leases = read_field(urls[0], "lease_id")
+        leases = read_field(options, "lease_id")
         print(f"Python, Node.js and Go keep {len(leases)} instances registered", flush=True)
 
-        eventually(Path(end_file).exists, seconds=math.inf)
-        equal(read_field(urls[0], "lease_id"), leases)
-        equal(read_field(urls[0], "lapses"), dict.fromkeys(clients, 0))
+        eventually(options.end_file.exists, seconds=math.inf)
+        equal(read_field(options, "lease_id"), leases)
+        equal(read_field(options, "lapses"), dict.fromkeys(clients, 0))
         remaining, *draining = clients
         for name in draining:
             clients[name]("update", status="DRAINING")
@@ -61,4 +72,4 @@ def main(checkout: str, end_file: str, *urls: str) -> None:
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    main()
