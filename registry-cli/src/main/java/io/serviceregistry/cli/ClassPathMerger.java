@@ -10,6 +10,7 @@ import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeTransform;
+import java.lang.classfile.MethodModel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -36,6 +37,8 @@ final class ClassPathMerger {
     private static final ClassTransform TO_JAVA_6 = ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL)
             .andThen((builder, element) -> builder.with(
                     element instanceof ClassFileVersion ? ClassFileVersion.of(ClassFile.JAVA_6_VERSION, 0) : element));
+
+    private static final ClassTransform WITHOUT_METHODS = ClassTransform.dropping(MethodModel.class::isInstance);
 
     private ClassPathMerger() {}
 
@@ -64,7 +67,7 @@ final class ClassPathMerger {
                             providers.write('\n');
                         } else if (written.add(name)) {
                             merged.putNextEntry(new ZipEntry(name));
-                            merged.write(name.endsWith(".class") ? withStackMaps(content) : content);
+                            merged.write(name.endsWith(".class") ? archivable(content) : content);
                         }
                     }
                 }
@@ -76,11 +79,29 @@ final class ClassPathMerger {
         }
     }
 
-    /** Raises a class of Java 5, as picocli's are, to Java 6. The JVM does not archive older classes, and verifies them at each start. */
-    private static byte[] withStackMaps(byte[] classFile) {
+    /** Rewrites a class that the JVM would leave out of the archive, and would therefore load and verify at each start. */
+    private static byte[] archivable(byte[] classFile) {
         ClassModel model = CLASS_FILES.parse(classFile);
+        String name = model.thisClass().asInternalName().replace('/', '.');
+        // Netty's classes for OpenSSL and Conscrypt cannot run without these libraries, but the classes for the JDK's
+        // TLS refer to them.
+        if (name.startsWith("io.netty.handler.ssl.") && !canLink(name)) {
+            return CLASS_FILES.transformClass(model, WITHOUT_METHODS);
+        }
+        // The JVM archives no class of Java 5, as picocli's are.
         return model.majorVersion() < ClassFile.JAVA_6_VERSION
                 ? CLASS_FILES.transformClass(model, TO_JAVA_6)
                 : classFile;
+    }
+
+    /** Reflection links a class without initializing it. */
+    private static boolean canLink(String name) {
+        try {
+            var unused = Class.forName(name, false, ClassLoader.getSystemClassLoader())
+                    .getFields();
+            return true;
+        } catch (ClassNotFoundException | NoClassDefFoundError e) {
+            return false;
+        }
     }
 }

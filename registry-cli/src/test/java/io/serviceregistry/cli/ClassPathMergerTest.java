@@ -3,9 +3,11 @@ package io.serviceregistry.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
+import java.net.URISyntaxException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -56,13 +58,7 @@ class ClassPathMergerTest {
 
     @Test
     void everyClassOfPicocliCanBeArchived() throws Exception {
-        Path picocli = Path.of(CommandLine.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
-
-        try (FileSystem merged = merge(picocli.toString());
+        try (FileSystem merged = merge(jarOf(CommandLine.class));
                 Stream<Path> files = Files.list(merged.getPath("picocli"))) {
             assertThat(files).isNotEmpty().allSatisfy(file -> {
                 ClassModel model = ClassFile.of().parse(file);
@@ -70,6 +66,28 @@ class ClassPathMergerTest {
                 assertThat(ClassFile.of().verify(model)).isEmpty();
             });
         }
+    }
+
+    @Test
+    void onlyTheTlsClassesThatLackTheirLibraryLoseTheirMethods() throws Exception {
+        try (FileSystem merged = merge(jarOf(SslContext.class))) {
+            Path tls = merged.getPath("io/netty/handler/ssl");
+            for (String name : List.of("OpenSslClientContext", "ConscryptAlpnSslEngine")) {
+                assertThat(ClassFile.of().parse(tls.resolve(name + ".class")).methods())
+                        .as(name)
+                        .isEmpty();
+            }
+            for (String name : List.of("SslContext", "JdkSslClientContext", "SslHandler", "OpenSsl")) {
+                assertThat(ClassFile.of().parse(tls.resolve(name + ".class")).methods())
+                        .as(name)
+                        .isNotEmpty();
+            }
+        }
+    }
+
+    private static String jarOf(Class<?> type) throws URISyntaxException {
+        return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI())
+                .toString();
     }
 
     private FileSystem merge(String... jars) throws IOException {
