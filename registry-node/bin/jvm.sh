@@ -205,17 +205,23 @@ node_environment() {
   export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
 }
 
+# The commands of registryctl that keep working until they are stopped.
+readonly KEEPS_WORKING='agent|kubernetes|template|top|watch'
+
 # registryctl_flags [ARGUMENT...]: sets flags for registryctl. Short runs and a small heap need neither C2 nor a concurrent collector.
 registryctl_flags() {
+  local initial_heap=16m
   common_flags
-  user_sets "$SETS_INITIAL_HEAP|$SETS_YOUNG_SIZE" || flags+=(-Xms16m)
+  # A single call then ends before its first collection. A command that stays would keep that memory.
+  [[ " $* " =~ \ ($KEEPS_WORKING|lock|--keep-alive)\  ]] || user_sets "$SETS_MAX_HEAP" || initial_heap=48m
+  user_sets "$SETS_INITIAL_HEAP|$SETS_YOUNG_SIZE" || flags+=("-Xms$initial_heap")
   user_sets "$SETS_COLLECTOR" || flags+=(-XX:+UseSerialGC)
   # Both pools would grow with the number of processors.
   default -XX:CICompilerCount=2 -Djava.util.concurrent.ForkJoinPool.common.parallelism=8
   user_sets "$SETS_COMPILER" || flags+=(-XX:TieredStopAtLevel=1)
   # With the usual thresholds, a call spends nearly a third of its CPU time on compiling code that will not run again.
   # A command that keeps working would stay interpreted for hours. An operand with such a name only forfeits the saving.
-  [[ ! " $* " =~ \ (agent|kubernetes|template|top|watch)\  ]] || return 0
+  [[ ! " $* " =~ \ ($KEEPS_WORKING)\  ]] || return 0
   default -XX:CompileThresholdScaling=10
   # For the same reason, do not compile what was hot in the archive's training run, or generate a class for each reflective call.
   internal_default Diagnostic -XX:-AOTReplayTraining

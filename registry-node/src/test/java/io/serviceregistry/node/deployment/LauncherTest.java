@@ -103,6 +103,21 @@ class LauncherTest {
         assertThat(command.contains("-XX:CompileThresholdScaling")).isEqualTo(late);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "'', discover web, -Xms48m",
+        "-Xmx32m, discover web, -Xms16m",
+        "'', agent, -Xms16m",
+        "'', lock nightly -- true, -Xms16m",
+        "'', register web --keep-alive, -Xms16m"
+    })
+    void onlyAShortCommandStartsWithALargerHeap(String options, String arguments, String heap) throws Exception {
+        String variables = "REGISTRY_CLASS_ARCHIVE=off JDK_JAVA_OPTIONS=" + options;
+
+        assertThat(run(INSTALL_REGISTRYCTL + variables + " bin/registryctl " + arguments))
+                .contains(heap);
+    }
+
     @Test
     void theFirstStartsCreateOneArchiveForTheNext() throws Exception {
         assertThat(run("for n in 1 2 3; do " + START + " & done; wait")).contains("boot.Main");
@@ -150,7 +165,7 @@ class LauncherTest {
             JAVA_TOOL_OPTIONS=%s bin/registryctl version
             """.formatted(option));
 
-        assertThat(command).contains("/a.jar").doesNotContain(USES_ARCHIVE, "-Xms16m");
+        assertThat(command).contains("/a.jar").doesNotContain(USES_ARCHIVE, "-Xms16m", "-Xms48m");
     }
 
     @ParameterizedTest
