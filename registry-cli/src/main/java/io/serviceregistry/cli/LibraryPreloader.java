@@ -6,12 +6,10 @@ import io.netty.buffer.ByteBufAllocator;
 import io.serviceregistry.client.internal.DependencyCheck;
 import io.serviceregistry.proto.v1.Types;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ProxySelector;
 import java.nio.channels.SocketChannel;
 import java.text.DecimalFormatSymbols;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -19,9 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ArgGroup;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Initializes the libraries that a call to a node needs, on another thread, while picocli inspects the command. */
 final class LibraryPreloader {
@@ -54,8 +49,6 @@ final class LibraryPreloader {
 
     /** Initializes what a connection needs of the JDK. This is safe while the command runs. */
     private static void preloadJdk() {
-        // No class archive contains this method's serializable lambda, which the client uses to choose a node.
-        var unusedOrder = Comparator.comparing(Object::toString);
         var unusedAddress = InetAddress.getLoopbackAddress();
         var unusedProxies = ProxySelector.getDefault();
         try (SocketChannel socket = SocketChannel.open()) {
@@ -69,9 +62,6 @@ final class LibraryPreloader {
         grpcLogger = Logger.getLogger("io.grpc");
         grpcLogger.setLevel(Level.OFF); // commands report failures themselves
         Iterator<Runnable> steps = List.<Runnable>of(
-                        () -> implement(Option.class),
-                        () -> implement(Parameters.class),
-                        () -> implement(ArgGroup.class),
                         () -> ByteBufAllocator.DEFAULT.isDirectBufferPooled(),
                         NameResolverRegistry::getDefaultRegistry,
                         LoadBalancerRegistry::getDefaultRegistry,
@@ -81,11 +71,5 @@ final class LibraryPreloader {
         while (!finishing && steps.hasNext()) {
             steps.next().run();
         }
-    }
-
-    /** Generates the class that implements an annotation, as the JVM does when it first reads one. No class archive contains it. */
-    private static void implement(Class<?> annotation) {
-        var unused =
-                Proxy.newProxyInstance(annotation.getClassLoader(), new Class<?>[] {annotation}, (_, _, _) -> null);
     }
 }

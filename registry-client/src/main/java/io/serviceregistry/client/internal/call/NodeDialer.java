@@ -7,7 +7,6 @@ import io.serviceregistry.internal.SystemErrors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -192,7 +191,11 @@ public final class NodeDialer implements ConnectionGate {
     private Optional<String> findNext() {
         List<String> ring = new ArrayList<>(selector.ring());
         Collections.rotate(ring, -nextIndex);
-        return ring.stream().filter(address -> !dials.containsKey(address)).min(Comparator.comparing(failed::contains));
+        ring.removeIf(dials::containsKey);
+        return ring.stream()
+                .filter(address -> !failed.contains(address))
+                .findFirst()
+                .or(() -> ring.stream().findFirst());
     }
 
     private void dial(String address) {
