@@ -410,7 +410,9 @@ class PagesInABrowser {
             assertThat(page.locator(TBODY + " tr, .empty").first()).isVisible();
             assertThat(page.locator(".connection")).containsText("Live from n1");
             assertThat((List<?>) page.evaluate("jumps")).as(address).isEmpty();
+            // The other zones have the instances of other tests, and a row with buttons wraps if it has many statuses.
             assertThat((List<?>) page.evaluate("[...document.querySelectorAll('" + TBODY + " tr')]"
+                            + ".filter(row => !row.closest('[aria-label=Zones]') || row.innerText.includes('eu-central-1a'))"
                             + ".filter(row => row.offsetHeight > 42).map(row => row.innerText)"))
                     .as(address)
                     .isEmpty();
