@@ -192,6 +192,7 @@ public final class NodeDialer implements ConnectionGate {
         List<String> ring = new ArrayList<>(selector.ring());
         Collections.rotate(ring, -nextIndex);
         ring.removeIf(dials::containsKey);
+        // Not Comparator.comparing: no class archive holds its serializable lambda, which delays the first call.
         return ring.stream()
                 .filter(address -> !failed.contains(address))
                 .findFirst()
