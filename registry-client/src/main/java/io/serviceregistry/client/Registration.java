@@ -3,6 +3,7 @@ package io.serviceregistry.client;
 import io.serviceregistry.client.internal.call.BlockingCalls;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import io.serviceregistry.client.internal.lease.Departure;
+import io.serviceregistry.client.internal.lease.JvmExitCause;
 import io.serviceregistry.client.internal.lease.UpdatableField;
 import java.time.Duration;
 import java.util.List;
@@ -124,7 +125,7 @@ public final class Registration implements AutoCloseable {
      *     or is fenced. A fenced registration still uses the change when it registers again
      */
     public CompletableFuture<Void> updateStatus(ReportedStatus status) {
-        return kept.change(spec -> spec.withStatus(status), UpdatableField.STATUS);
+        return kept.changeStatus(status, JvmExitCause.isExiting());
     }
 
     /** Replaces all metadata of the instance. The returned future behaves like that of {@link #updateStatus}. */

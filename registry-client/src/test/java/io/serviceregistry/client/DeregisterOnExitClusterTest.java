@@ -7,11 +7,14 @@ import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
+import io.serviceregistry.proto.v1.UpdateRequest;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,6 +83,21 @@ class DeregisterOnExitClusterTest {
     }
 
     @Test
+    void aHookThatDrainsBeforeTheHookOfTheClientStartsKeepsTheInstance() throws IOException {
+        Process program = start("drain");
+        program.getOutputStream().write(0);
+        program.getOutputStream().flush();
+        await().atMost(TIMEOUT).until(() -> !node.received(UpdateRequest.class).isEmpty());
+        await().during(Duration.ofMillis(1500))
+                .atMost(TIMEOUT)
+                .failFast(
+                        () -> assertThat(node.received(DeregisterRequest.class)).isEmpty())
+                .until(program::isAlive);
+        program.getOutputStream().close();
+        assertThat(reportOnExit(program)).containsExactly("planned: ");
+    }
+
+    @Test
     void sigkillDoesNotDeregister() throws IOException {
         Process program = start("return");
         program.destroyForcibly();
@@ -115,7 +133,7 @@ class DeregisterOnExitClusterTest {
         return program;
     }
 
-    /** A child process that keeps an instance registered until its standard input is closed, and then ends as its second argument says. */
+    /** A child process that keeps an instance registered until it can read its standard input, and then ends as its second argument says. */
     static final class Program {
         public static void main(String[] args) throws IOException {
             RegistryClient client = RegistryClient.builder().addresses(args[0]).build();
@@ -138,8 +156,36 @@ class DeregisterOnExitClusterTest {
                     Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> System.exit(1));
                     new Thread(Program::fail, "worker").start();
                 }
+                case "drain" -> drainOnExit(registration);
                 default -> {}
             }
+        }
+
+        /** Drains the instance at the exit, and closes it at the end of the standard input. */
+        private static void drainOnExit(Registration registration) {
+            // The JVM starts hooks one by one in a random order, so one of these almost always precedes that of the
+            // client.
+            for (int i = 0; i < 100; i++) {
+                Runtime.getRuntime().addShutdownHook(new Thread() {
+                    @Override
+                    public void start() {
+                        if (registration.spec().status() != ReportedStatus.DRAINING) {
+                            registration
+                                    .updateStatus(ReportedStatus.DRAINING)
+                                    .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                                    .join();
+                        }
+                    }
+                });
+            }
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                try {
+                    var unused = System.in.read();
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+                registration.close();
+            }));
         }
 
         private static void fail() {

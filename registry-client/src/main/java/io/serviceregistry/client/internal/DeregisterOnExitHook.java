@@ -1,6 +1,5 @@
 package io.serviceregistry.client.internal;
 
-import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import io.serviceregistry.client.internal.lease.JvmExitCause;
@@ -93,22 +92,15 @@ final class DeregisterOnExitHook {
         List<AutoRenewedRegistration> open = registrations.stream()
                 .filter(each -> each.options().deregisterOnExit())
                 .toList();
-        List<AutoRenewedRegistration> drained =
-                open.stream().filter(DeregisterOnExitHook::isDraining).toList();
         if (await.test(all(open, AutoRenewedRegistration::terminated), GRACE_PERIOD)) {
             return;
         }
-        List<AutoRenewedRegistration> left = open.stream()
-                .filter(each -> drained.contains(each) || !isDraining(each))
-                .toList();
+        List<AutoRenewedRegistration> left =
+                open.stream().filter(each -> !each.isDrainedDuringExit()).toList();
         if (!await.test(all(left, each -> each.close(closeTimeout)), closeTimeout.plusSeconds(1))) {
             log.info("Timed out deregistering instances at JVM shutdown; their leases will expire");
         }
         ClientLog.flush();
-    }
-
-    private static boolean isDraining(AutoRenewedRegistration registration) {
-        return registration.spec().status() == ReportedStatus.DRAINING;
     }
 
     private static CompletableFuture<Void> all(

@@ -78,7 +78,7 @@ class DeregisterOnExitHookTest {
     @Test
     void leavesAnInstanceThatStartsDrainingToTheApplication() {
         AutoRenewedRegistration registration = register(RegistrationOptions.DEFAULT);
-        applicationHook = () -> registration.change(spec -> spec.withStatus(ReportedStatus.DRAINING));
+        applicationHook = () -> registration.changeStatus(ReportedStatus.DRAINING, true);
         hook.deregisterAll();
         assertThat(deregistered()).isEmpty();
         registration.close(CLOSE_TIMEOUT);
@@ -89,7 +89,7 @@ class DeregisterOnExitHookTest {
     @Test
     void deregistersAnInstanceThatWasAlreadyDraining() {
         AutoRenewedRegistration registration = register(RegistrationOptions.DEFAULT);
-        registration.change(spec -> spec.withStatus(ReportedStatus.DRAINING));
+        registration.changeStatus(ReportedStatus.DRAINING, false);
         scheduler.advance(Duration.ofSeconds(1));
         hook.deregisterAll();
         assertThat(deregistered()).containsExactly(1L);

@@ -32,6 +32,8 @@ import io.serviceregistry.proto.v1.RenewResponse;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
+import io.serviceregistry.proto.v1.UpdateRequest;
+import io.serviceregistry.proto.v1.UpdateResponse;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
 import io.serviceregistry.proto.v1.WatchSynced;
@@ -138,6 +140,8 @@ public final class ScriptedNode implements AutoCloseable {
                     .setLeaseId(LEASES.incrementAndGet())
                     .setTtlMillis(register.getInstance().getLease().getTtlMillis())
                     .build();
+        } else if (request instanceof UpdateRequest) {
+            return UpdateResponse.newBuilder().setHeader(responseHeader).build();
         } else if (request instanceof DeregisterRequest) {
             return DeregisterResponse.newBuilder().setHeader(responseHeader).build();
         } else if (request instanceof DiscoverRequest) {
@@ -233,6 +237,11 @@ public final class ScriptedNode implements AutoCloseable {
     private final class FakeRegistrationService extends RegistrationServiceGrpc.RegistrationServiceImplBase {
         @Override
         public void register(RegisterRequest request, StreamObserver<RegisterResponse> responses) {
+            reply(request, responses, true);
+        }
+
+        @Override
+        public void update(UpdateRequest request, StreamObserver<UpdateResponse> responses) {
             reply(request, responses, true);
         }
 

@@ -12,6 +12,7 @@ import io.serviceregistry.client.RegisterCondition;
 import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.RegistrationState;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.ErrorClassifier;
 import io.serviceregistry.client.internal.call.HomeRoute;
@@ -60,6 +61,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
     private boolean closing;
     private Departure departure = Departure.PLANNED;
     private volatile boolean crashRecorded;
+    private volatile boolean drainedDuringExit;
     private @Nullable PendingRegistration pending;
     private @Nullable PreviousHomeLease previousHome;
     private volatile long leaseId; // the last lease granted, or 0
@@ -157,6 +159,17 @@ public final class AutoRenewedRegistration implements RenewalListener {
             updates.sendPending();
         });
         return acknowledged;
+    }
+
+    /** Changes the status like {@link #change}. Thread-safe. */
+    public CompletableFuture<Void> changeStatus(ReportedStatus status, boolean jvmExiting) {
+        drainedDuringExit = jvmExiting && status == ReportedStatus.DRAINING;
+        return change(spec -> spec.withStatus(status), UpdatableField.STATUS);
+    }
+
+    /** Returns true if the latest status is DRAINING, and was set while the JVM was exiting. Thread-safe. */
+    public boolean isDrainedDuringExit() {
+        return drainedDuringExit;
     }
 
     /** Closes the registration as a planned stop, unless the JVM is exiting because of a crash. */

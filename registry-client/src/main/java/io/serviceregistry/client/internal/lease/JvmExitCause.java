@@ -86,7 +86,8 @@ public final class JvmExitCause {
         return known;
     }
 
-    private static boolean isExiting() {
+    /** Returns true once the JVM has begun to run its shutdown hooks. */
+    public static boolean isExiting() {
         try {
             Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
             return false;
