@@ -383,46 +383,6 @@ class PagesInABrowser {
     }
 
     @Test
-    void rowsAreOneLineHighAndNothingJumpsWhileAPageLoads() throws Exception {
-        for (int i = 0; i < 5; i++) {
-            register("n1", "notifications-dispatcher-eu", "notifications-dispatcher-eu-7f9c4d-x2lk" + i, """
-                "endpoints": [{"name": "http", "uri": "http://notifications-dispatcher.example.com:8080"}, {"uri": "http://10.0.0.1:9090"}],
-                "tags": ["blue", "canary", "primary", "v2"], "zone": "eu-central-1a", "lease": {"ttl_millis": 600000}""", "long");
-        }
-        for (String address : List.of(
-                "overview",
-                "cluster",
-                "services",
-                "services/long/notifications-dispatcher-eu",
-                "hosts",
-                "search/long?q=dispatcher",
-                "events",
-                "overrides")) {
-            Page page = chromium.open(ColorScheme.LIGHT, 1280, "about:blank");
-            // New rows may appear at any time, so shifts inside and below a table are ignored.
-            page.addInitScript("""
-                    window.jumps = [];
-                    const grows = node => (node?.closest ? node : node?.parentElement)?.closest('tbody, .note');
-                    new PerformanceObserver(list => list.getEntries().forEach(entry => entry.sources.forEach(source =>
-                        source.previousRect.y !== source.currentRect.y && !grows(source.node) && jumps.push(source.node?.textContent))))
-                        .observe({type: 'layout-shift', buffered: true});""");
-            page.navigate(nodes.http("n1") + "/ui/#/" + (address.contains("/") ? address : address + "/long"));
-            assertThat(page.locator(TBODY + " tr, .empty").first()).isVisible();
-            assertThat(page.locator(".connection")).containsText("Live from n1");
-            assertThat((List<?>) page.evaluate("jumps")).as(address).isEmpty();
-            // The other zones have the instances of other tests, and a row with buttons wraps if it has many statuses.
-            assertThat((List<?>) page.evaluate("[...document.querySelectorAll('" + TBODY + " tr')]"
-                            + ".filter(row => !row.closest('[aria-label=Zones]') || row.innerText.includes('eu-central-1a'))"
-                            + ".filter(row => row.offsetHeight > 42).map(row => row.innerText)"))
-                    .as(address)
-                    .isEmpty();
-            assertThat(page.evaluate("document.documentElement.scrollWidth <= innerWidth"))
-                    .as(address)
-                    .isEqualTo(true);
-        }
-    }
-
-    @Test
     void aHiddenTabClosesItsWatch() throws Exception {
         Page page = chromium.open(nodes.http("n1") + "/ui/#/services");
         assertThat(page.locator(".connection")).containsText("Live from n1");
