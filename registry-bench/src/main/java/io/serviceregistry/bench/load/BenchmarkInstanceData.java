@@ -7,7 +7,7 @@ import io.serviceregistry.proto.v1.InstanceKey;
 import io.serviceregistry.proto.v1.InstanceSpec;
 import java.util.stream.Stream;
 
-/** The instance data that the benchmarks register: about 150 bytes, and the same for every compared system. */
+/** The instance data that the benchmarks register: about 80 characters of text, and the same for every compared system. */
 public final class BenchmarkInstanceData {
     private BenchmarkInstanceData() {}
 
