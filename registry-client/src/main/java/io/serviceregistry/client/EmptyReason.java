@@ -4,9 +4,9 @@ package io.serviceregistry.client;
 public enum EmptyReason {
     /** The service has no instances: none was ever registered, or the last one was removed. */
     NO_SUCH_SERVICE,
-    /** The leases of all instances of the service have expired. */
+    /** The leases of all instances that match the selector have expired. */
     ALL_LAPSED,
-    /** Every instance with a valid lease is draining or out of service. */
+    /** Every instance that matches the selector and has a valid lease is draining or out of service. */
     ALL_DRAINING,
     /** The service has instances, but none matches the query. */
     FILTERED_OUT,
