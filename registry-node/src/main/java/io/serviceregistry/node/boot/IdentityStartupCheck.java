@@ -4,7 +4,6 @@ import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.identity.IdentityMonitor;
-import io.serviceregistry.node.identity.OutdatedCopyRejoin;
 import io.serviceregistry.node.identity.Refusal;
 import io.serviceregistry.node.membership.address.AddressBookEntry;
 import io.serviceregistry.node.net.listener.PortInUseException;
@@ -27,8 +26,7 @@ import org.slf4j.LoggerFactory;
  * Queries the other nodes before Raft opens an existing data directory, and waits for as long as they show that it is the wrong one. If no
  * node responds, the node starts, and {@link IdentityWatchdog} continues the check.
  */
-record IdentityStartupCheck(
-        NodeConfig config, IdentityMonitor monitor, OutdatedCopyRejoin rejoin, WaitingNode waiting) {
+record IdentityStartupCheck(NodeConfig config, IdentityMonitor monitor, WaitingNode waiting) {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityStartupCheck.class);
 
     /** How long the check waits for the remaining nodes after a ready one has responded, so that an unresponsive node hardly delays a restart. */
@@ -81,7 +79,7 @@ record IdentityStartupCheck(
     }
 
     private boolean mayStart(Set<String> voters) throws IOException {
-        Optional<String> refusal = rejoin.findRefusal(voters).map(Refusal::message);
+        Optional<String> refusal = monitor.findRefusal(voters).map(Refusal::message);
         if (refusal.isPresent() && waiting.setReason(refusal.get())) {
             LOG.error(
                     "Node {} does not start on {}: {}",

@@ -13,7 +13,6 @@ import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.identity.IdentityMonitor;
 import io.serviceregistry.node.identity.MemberIdentity;
-import io.serviceregistry.node.identity.OutdatedCopyRejoin;
 import io.serviceregistry.node.membership.LocalMembership;
 import io.serviceregistry.node.membership.NodeMembershipPhase;
 import io.serviceregistry.node.net.listener.ListenerSettings;
@@ -22,7 +21,6 @@ import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.peer.IdentityProbeGrpcClient;
 import io.serviceregistry.node.peer.OriginSource;
 import io.serviceregistry.node.raft.storage.SnapshotPreload;
-import io.serviceregistry.node.raft.storage.TermAndVoteFile;
 import io.serviceregistry.node.replica.ClusterIdProbe;
 import io.serviceregistry.node.replica.ClusterLineage;
 import io.serviceregistry.node.time.SystemClock;
@@ -91,7 +89,7 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks, 
             }
             identities = identityMonitor(directory, membership, tls);
             if (!isNew || membership.info().record().isRestored()) {
-                new IdentityStartupCheck(config, identities, rejoin(directory, identities), waiting)
+                new IdentityStartupCheck(config, identities, waiting)
                         .await(directory.addresses(Runnable::run).load(), listenTime);
             }
             identities.onRunning();
@@ -144,14 +142,6 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks, 
                 directory.refusal(),
                 config.raft().electionTimeoutMax(),
                 new SystemClock());
-    }
-
-    private OutdatedCopyRejoin rejoin(DataDirectory directory, IdentityMonitor identities) {
-        return new OutdatedCopyRejoin(
-                identities,
-                directory.refusal(),
-                term -> TermAndVoteFile.skipPast(
-                        directory.raft(), config.cluster().id(), term));
     }
 
     private LocalMembership membership(DataDirectory directory) throws StartException, IOException {

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -20,10 +19,8 @@ import java.util.Optional;
 record RefusalFile(Path file) implements RefusalStore {
     private static final String CONFLICT_PREFIX = "\nconflict: ";
 
-    /** Releases up to 1.1.0 stored only the message. These are their words for the conflicts that affect a node's behaviour. */
-    private static final Map<String, IdentityConflict> RELEASED_MESSAGES = Map.of(
-            " is an outdated copy: ", IdentityConflict.OUTDATED_COPY,
-            " has run with other copies ", IdentityConflict.FORKED);
+    /** Releases up to 1.1.0 stored only the message. These are their words for the one conflict that affects a node's behaviour. */
+    private static final String RELEASED_FORKED_MESSAGE = " has run with other copies ";
 
     @Override
     public Optional<Refusal> find() throws IOException {
@@ -34,18 +31,16 @@ record RefusalFile(Path file) implements RefusalStore {
             return Optional.empty();
         }
         Optional<IdentityConflict> conflict = parts.length == 1
-                ? RELEASED_MESSAGES.keySet().stream()
-                        .filter(parts[0]::contains)
-                        .findAny()
-                        .map(RELEASED_MESSAGES::get)
+                ? Optional.of(IdentityConflict.FORKED).filter(forked -> parts[0].contains(RELEASED_FORKED_MESSAGE))
                 : Arrays.stream(IdentityConflict.values())
                         .filter(each -> each.name().equals(parts[1].strip()))
                         .findAny();
-        return Optional.of(new Refusal(
-                conflict.orElse(null),
-                parts[0].strip()
-                        + ". To keep this directory's history instead, stop the nodes of the other one for good, and delete "
-                        + file));
+        IdentityConflict known = conflict.orElse(null);
+        // An earlier directory would issue the fencing tokens of its successor again.
+        String override = known == IdentityConflict.OUTDATED_COPY || known == IdentityConflict.SUPERSEDED
+                ? ". Only if the newer directories are from a test that no client has used, stop their nodes for good, and delete "
+                : ". To keep this directory's history instead, stop the nodes of the other one for good, and delete ";
+        return Optional.of(new Refusal(known, parts[0].strip() + override + file));
     }
 
     @Override

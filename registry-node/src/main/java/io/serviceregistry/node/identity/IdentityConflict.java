@@ -40,7 +40,10 @@ public enum IdentityConflict {
                         + replace;
             case SUPERSEDED, OUTDATED_COPY ->
                 "If it has served since then, it may have writes that the other nodes lack. Otherwise, stop this process, and run "
-                        + nodeId + " on its current directory. If that is lost, " + replace;
+                        + nodeId + " on its current directory. If that is lost, " + replace
+                        + ". If the current directories of a majority are lost, as after a restore of all volumes, stop all nodes."
+                        + " Run registry-node with --salvage on each, and then with --recover on every member, from the result"
+                        + " with the highest term and index";
             case RECOVERED_BESIDE_CLUSTER ->
                 "That cluster may have writes that the backup lacks. If it is ready, join it: " + replace
                         + " (members add, if it is no member there)";

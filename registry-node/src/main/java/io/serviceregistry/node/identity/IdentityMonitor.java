@@ -343,16 +343,6 @@ public final class IdentityMonitor implements AutoCloseable {
                 .map(conflict -> conflict.explain(nodeId, List.of(identity.nodeId())));
     }
 
-    List<IdentityProbeClient.Response> responses() {
-        return observations.values().stream().map(Observation::response).toList();
-    }
-
-    /** Checks the latest responses again after this directory's version has changed, which also records their committed entries. */
-    void reevaluate() {
-        reported.set(null);
-        observations.forEach((address, seen) -> observe(address, seen.response()));
-    }
-
     /** Returns the number of running nodes that this node rejects. */
     public long rejectedNodes() {
         return observations.values().stream()

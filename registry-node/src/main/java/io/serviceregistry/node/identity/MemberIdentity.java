@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The identity of this member, and the latest directory version that it knows of each other member. Accepts a message only if both nodes
  * come from one bootstrap, neither knows a later directory of the other, and their committed entries fit into one log.
  *
- * <p>Thread-safe. Only {@link #save}, {@link #adopt} and {@link #saveReporters} block, and only they write to the data directory.
+ * <p>Thread-safe. Only {@link #save} and {@link #saveReporters} block, and only they write to the data directory.
  */
 public final class MemberIdentity implements IdentityCheck {
     /** Maximum number of current and former members that are remembered; many times the size of a cluster. */
@@ -232,11 +232,6 @@ public final class MemberIdentity implements IdentityCheck {
         } else if (!others.isEmpty()) {
             write(own, stored.members(), stored.reporters(), firstReadyMillis());
         }
-    }
-
-    /** Makes this directory take the place of a later version of itself that is lost. */
-    synchronized void adopt(DirectoryVersion version) throws IOException {
-        write(version, stored.members(), stored.reporters(), firstReadyMillis());
     }
 
     /** Stores addresses that the next start must query. */

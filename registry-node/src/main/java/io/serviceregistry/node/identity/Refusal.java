@@ -14,8 +14,4 @@ public record Refusal(@Nullable IdentityConflict conflict, String message) {
     static Refusal of(IdentityConflict conflict, String nodeId, Collection<String> reporters) {
         return new Refusal(conflict, conflict.explain(nodeId, reporters));
     }
-
-    Refusal append(String advice) {
-        return new Refusal(conflict, message + advice);
-    }
 }

@@ -4,6 +4,7 @@ import static io.serviceregistry.node.testkit.NodeProcessSteps.TIMEOUT;
 import static io.serviceregistry.node.testkit.NodeProcessSteps.awaitKnownVersions;
 import static io.serviceregistry.node.testkit.NodeProcessSteps.awaitRefusal;
 import static io.serviceregistry.node.testkit.NodeProcessSteps.awaitVoters;
+import static io.serviceregistry.node.testkit.NodeProcessSteps.call;
 import static io.serviceregistry.node.testkit.NodeProcessSteps.copy;
 import static io.serviceregistry.node.testkit.NodeProcessSteps.discover;
 import static io.serviceregistry.node.testkit.NodeProcessSteps.generation;
@@ -13,6 +14,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.proto.v1.AcquireLockRequest;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.LockServiceGrpc;
+import io.serviceregistry.proto.v1.OpenSessionRequest;
+import io.serviceregistry.proto.v1.ResumeLocksRequest;
+import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.io.IOException;
@@ -189,7 +196,7 @@ class ReturningMajorityClusterTest {
     }
 
     @Test
-    void snapshotsOfDifferentAgesCatchUpWithTheNewestWhenTheOperatorConfirms() throws Exception {
+    void snapshotsOfDifferentAgesNeedARecoveryWhichReusesNoFencingToken() throws Exception {
         try (NodeProcesses nodes = NodeProcesses.planned(3, directory, NodeEnvironment.LOOPBACK)
                 .withHttp(3)
                 .startAndAwait()) {
@@ -205,15 +212,32 @@ class ReturningMajorityClusterTest {
                     .until(() -> LOST.stream()
                             .allMatch(id -> generation(nodes.dataDirectory("n3"), id)
                                     > generation(directory.resolve("copy-" + id), id)));
+            // The directory of n3 is now the newest snapshot, and lacks the lock.
+            nodes.kill("n3");
+            long lostToken = acquireLock(nodes.address("n1"));
             swap(nodes, "lost-", "copy-");
+            nodes.start("n3");
+            await("n3 to respond, so that it can report the copies")
+                    .atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> call(
+                            nodes.address("n3"),
+                            channel -> AdminServiceGrpc.newBlockingStub(channel)
+                                    .status(StatusRequest.getDefaultInstance())));
             LOST.forEach(nodes::start);
-            await().atMost(TIMEOUT)
-                    .until(() -> LOST.stream().allMatch(id -> nodes.log(id).contains("keep all nodes running")));
 
             for (String id : LOST) {
+                awaitRefusal(nodes, id, "--salvage");
                 Files.delete(nodes.dataDirectory(id).resolve("start.refused"));
-                assertThat(discover(nodes, id)).contains("10.0.0.1");
+                awaitRefusal(nodes, id, "is an outdated copy");
             }
+            nodes.ids().forEach(nodes::kill);
+            Path backup = salvage(nodes, "n3");
+            assertThat(nodes.ids()).allMatch(id -> nodes.recover(id, backup) == 0);
+            nodes.startAndAwait();
+
+            assertThat(discover(nodes, "n1")).contains("10.0.0.1");
+            assertThat(acquireLock(nodes.address("n1"))).isGreaterThan(lostToken);
         }
     }
 
@@ -252,6 +276,30 @@ class ReturningMajorityClusterTest {
             Files.move(nodes.dataDirectory(id), directory.resolve(aside + id));
             Files.move(directory.resolve(mounted + id), nodes.dataDirectory(id));
         }
+    }
+
+    /** Ends the wait of a recovered cluster, and returns the fencing token of a lock. */
+    private static long acquireLock(String address) {
+        return await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(
+                        () -> call(address, channel -> {
+                            LockServiceGrpc.LockServiceBlockingStub locks = LockServiceGrpc.newBlockingStub(channel);
+                            locks.resumeLocks(ResumeLocksRequest.newBuilder()
+                                    .setSkipWait(true)
+                                    .build());
+                            long session = locks.openSession(OpenSessionRequest.newBuilder()
+                                            .setName("primary")
+                                            .build())
+                                    .getSession()
+                                    .getId();
+                            return locks.acquireLock(AcquireLockRequest.newBuilder()
+                                            .setName("primary")
+                                            .setSessionId(session)
+                                            .build())
+                                    .getToken();
+                        }),
+                        token -> token > 0);
     }
 
     private Path salvage(NodeProcesses nodes, String id) {

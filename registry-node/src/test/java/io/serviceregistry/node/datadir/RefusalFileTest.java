@@ -27,13 +27,24 @@ class RefusalFileTest {
         Refusal found = new RefusalFile(file).find().orElseThrow();
         assertThat(found.conflict()).isEqualTo(conflict);
         assertThat(found.message())
-                .startsWith("n1 is an outdated copy: or not. To keep")
+                .startsWith("n1 is an outdated copy: or not. ")
                 .endsWith("delete " + file);
     }
 
     @ParameterizedTest
+    @EnumSource(names = {"OUTDATED_COPY", "SUPERSEDED"})
+    void doesNotOfferToKeepADirectoryWhoseSuccessorHasServedClients(IdentityConflict conflict) throws IOException {
+        RefusalFile file = new RefusalFile(directory.resolve("start.refused"));
+        file.write(new Refusal(conflict, "n1 waits"));
+
+        assertThat(file.find().orElseThrow().message())
+                .contains("no client has used")
+                .doesNotContain("To keep this directory");
+    }
+
+    @ParameterizedTest
     @CsvSource({
-        "the data directory of n1 is an outdated copy: the member has since run on a newer one, OUTDATED_COPY",
+        "the data directory of n1 is an outdated copy: the member has since run on a newer one,",
         "the data directory of n1 has run with other copies of the members' directories, FORKED",
         "the data directory of n1 was superseded when the member was replaced,",
         "'',"

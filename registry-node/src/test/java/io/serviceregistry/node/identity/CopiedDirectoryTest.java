@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.identity.SimIdentityNetwork.SimNode;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -220,40 +219,6 @@ class CopiedDirectoryTest {
         assertThat(n1.identity.isSuspended()).isEqualTo(!already);
         n1.clock.advance(SimIdentityNetwork.ELECTION_TIMEOUT);
         assertThat(n1.identity.isSuspended()).isFalse();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"waiting", "down", "running", "waiting, but the newest member stops"})
-    void aClearedCopyRejoinsOnlyIfAllMembersRespondAndTooFewCanRun(String second) throws IOException {
-        SimNode n3 = network.founder("n3", "real").ready(THREE).ready(Set.of());
-        n3.identity.onCommitted(new CommittedRange(3, 10, 20, true));
-        SimNode snapshot = network.founder("n1", "real").ready(THREE).stop();
-        assertThat(n3.accepts(snapshot.startCopy().ready(THREE).stop())).isTrue();
-        SimNode n2 = network.founder("n2", "real");
-        if (second.equals("down")) {
-            n2.stop();
-        } else if (second.equals("running")) {
-            n2.ready(THREE).identity.onCommitted(new CommittedRange(3, 10, 15, true));
-        }
-        SimNode copy = snapshot.startCopy();
-        List<Long> skipped = new ArrayList<>();
-        OutdatedCopyRejoin rejoin = new OutdatedCopyRejoin(copy.monitor, copy, skipped::add);
-        copy.monitor.poll(network.addresses());
-        assertThat(rejoin.findRefusal(THREE)).isPresent();
-        assertThat(rejoin.findRefusal(THREE)).as("without the operator").isPresent();
-        if (second.endsWith("stops")) {
-            n3.stop();
-            copy.monitor.poll(Set.of());
-            copy.monitor.poll(network.addresses());
-        }
-
-        copy.refused = Optional.empty();
-
-        boolean rejoins = second.equals("waiting");
-        assertThat(rejoin.findRefusal(THREE).isEmpty()).isEqualTo(rejoins);
-        assertThat(n3.accepts(copy)).isEqualTo(rejoins);
-        assertThat(skipped.contains(3L)).isEqualTo(rejoins);
-        assertThat(copy.identity.findMissingCommit(3, 19).isPresent()).isEqualTo(rejoins);
     }
 
     @Test

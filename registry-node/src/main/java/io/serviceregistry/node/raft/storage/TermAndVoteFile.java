@@ -41,9 +41,6 @@ import org.apache.ratis.util.Timestamp;
 public final class TermAndVoteFile implements RaftStorageMetadataFile {
     private static final String NAME = "raft-meta";
 
-    /** More terms than a cluster uses in a day of continuous elections. */
-    private static final long SKIPPED_TERMS = 1_000_000;
-
     private static final RaftPeerId NO_VOTE = RaftStorageMetadata.getDefault().getVotedFor();
 
     private final Path file;
@@ -187,15 +184,6 @@ public final class TermAndVoteFile implements RaftStorageMetadataFile {
         properties.setProperty("term", Long.toString(term));
         properties.setProperty("votedFor", votedFor);
         return properties;
-    }
-
-    /** Raises the term of a stopped member far above both its stored term and the given one, because it has lost its later votes. */
-    public static void skipPast(Path storageDir, String clusterId, long term) throws IOException {
-        Path group = RaftPaths.groupDirectory(storageDir, clusterId);
-        StorageRepairRecorder repairs = new StorageRepairRecorder(storageDir.resolveSibling(""));
-        // The write below hides which release ran last.
-        new RaftConfigurationFile(group).recover(isOfOlderRelease(group), repairs);
-        write(group.resolve("current"), Math.max(term, recoverTerm(group, repairs)) + SKIPPED_TERMS, "");
     }
 
     /** Repairs the file of a Raft group from its copy if necessary. Returns the term, or 0 if there is no file yet. */
