@@ -54,7 +54,7 @@ record NodeConditions(
 
     @Override
     public OptionalLong lastBarrierNanos() {
-        return engine.barrier().succeededAtNanos();
+        return role.isAnnounced() ? engine.barrier().succeededAtNanos() : OptionalLong.empty();
     }
 
     @Override

@@ -35,6 +35,7 @@ import io.serviceregistry.proto.v1.StatusResponse;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -189,21 +190,26 @@ final class ReplicaComponents implements RoleComponents {
             return;
         }
         cluster.members().forEach(voter -> exits.watch(voter.id()));
+        boolean announced = voters.isAnnounced();
         NodeHealth own = node.self.health();
         NodeAddresses addresses = node.config.self().addresses();
+        OptionalLong age = engine.barrier().ageMillis();
+        // The response to this report makes the replica ready. Reporting it as not ready would suspend lease expiry at
+        // every first start.
+        boolean ready = own.acceptsTraffic() || (age.isPresent() && !announced);
         // Each voter calculates the lag.
         ReplicaStatus.Builder status = ReplicaStatus.newBuilder()
                 .setNodeId(own.nodeId())
                 .setGrpcAddress(addresses.text(PortType.GRPC))
                 .setHttpAddress(addresses.text(PortType.HTTP))
                 .setVersion(NodeVersion.CURRENT)
-                .setReady(own.acceptsTraffic())
-                .setNotReadyReason(own.acceptsTraffic() ? "" : own.notReadyReason())
+                .setReady(ready)
+                .setNotReadyReason(ready ? "" : own.notReadyReason())
                 .setSourceId(follower.sourceId())
                 .setLogIndex(engine.state().views().current().image().logIndex())
                 .setConnections(node.quotas.clients().served())
                 .setWatches(engine.state().watches().open());
-        engine.barrier().ageMillis().ifPresent(status::setAgeMillis);
+        age.ifPresent(status::setAgeMillis);
         reporter.tick(status.build(), hostAddresses);
     }
 

@@ -21,6 +21,11 @@ record ReplicaConditions(LogFeedFollower follower, VoterTracker voters) implemen
                 .reduce((first, second) -> first + "; " + second);
     }
 
+    @Override
+    public boolean isAnnounced() {
+        return voters.isAnnounced();
+    }
+
     /** The time in which the voters had no quorum does not count, so that clients stay while the voters restart. */
     @Override
     public long isolatedSinceNanos(long lastBarrierNanos) {

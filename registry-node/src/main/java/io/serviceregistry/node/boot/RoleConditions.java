@@ -23,6 +23,11 @@ interface RoleConditions extends NodeStatusProvider.StorageStatus {
     /** Returns false if the node always starts empty. */
     boolean storesState();
 
+    /** Returns false while the leader would not suspend lease expiry if this node failed. Until then, the node must not get clients. */
+    default boolean isAnnounced() {
+        return true;
+    }
+
     /** Returns why the node applies no new entries, if it knows more than that it lacks a leader. */
     default Optional<String> logProblem() {
         return Optional.empty();

@@ -69,6 +69,9 @@ public final class ReplicaReporter {
                     inFlight.remove(id);
                     if (failure == null) {
                         voters.onResponse(id, response, expectedIndex);
+                        if (report.getStatus().hasAgeMillis()) {
+                            voters.onAnnounced(id);
+                        }
                         response.getConsumerQueriesMap().forEach((queryId, query) -> serve(id, queryId, query));
                     } else {
                         voters.onFailure(id, failure);

@@ -61,6 +61,7 @@ public final class VoterTracker {
     private final FaultHandler faults;
     private final Clock clock;
     private final Map<String, Voter> voters = new HashMap<>();
+    private volatile boolean announced;
     private long highestIndex;
     private long quorumSeenNanos;
     private long noQuorumSeenNanos;
@@ -91,6 +92,19 @@ public final class VoterTracker {
         } else if (response.getReady()) {
             onOtherCluster(id, response.getClusterId());
         }
+    }
+
+    /** Records that a voter has responded to a report which shows that this replica has caught up. */
+    synchronized void onAnnounced(String id) {
+        ReplicaReportResponse response = voter(id).response;
+        if (response != null && response.getRole() == NodeRole.NODE_ROLE_LEADER) {
+            announced = true;
+        }
+    }
+
+    /** Returns true once a leader of this cluster knows that this replica has caught up, and so may have clients. */
+    public boolean isAnnounced() {
+        return announced;
     }
 
     /** Records that a voter has closed its idle connection. After a timeout, something else may have closed it. */

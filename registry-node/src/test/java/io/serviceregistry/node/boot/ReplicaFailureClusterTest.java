@@ -182,6 +182,7 @@ class ReplicaFailureClusterTest {
             RestNode replica = node("r1").awaitReady();
             replica.register("dead", TTL);
             assertThat(replica.instances()).containsExactly("dead");
+            assertThat(nodes.log("n1")).doesNotContain("no replica is ready");
 
             link.cut();
             voter.register("missed");

@@ -65,6 +65,20 @@ class ReplicaReporterTest {
     }
 
     @Test
+    void aReplicaIsAnnouncedOnceTheLeaderKnowsThatItHasCaughtUp() {
+        ReplicaStatus caughtUp = STATUS.toBuilder().setAgeMillis(5).build();
+        report(caughtUp);
+        assertThat(voters.tracker.isAnnounced()).as("to followers only").isFalse();
+
+        onReport = call -> PeerResponses.send(call, ready("n1").build());
+        report();
+        assertThat(voters.tracker.isAnnounced()).as("before it has caught up").isFalse();
+
+        report(caughtUp);
+        assertThat(voters.tracker.isAnnounced()).isTrue();
+    }
+
+    @Test
     void aVoterGetsNoSecondReportWhileOneIsPending() {
         onReport = call -> {};
 
@@ -133,8 +147,12 @@ class ReplicaReporterTest {
     }
 
     private void report() {
+        report(STATUS);
+    }
+
+    private void report(ReplicaStatus status) {
         outcomes.set(0);
-        reporter.tick(STATUS, Set.of("127.0.0.9"));
+        reporter.tick(status, Set.of("127.0.0.9"));
         eventually(() -> assertThat(outcomes).hasValue(3));
     }
 

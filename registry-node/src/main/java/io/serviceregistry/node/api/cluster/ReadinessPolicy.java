@@ -47,7 +47,10 @@ public final class ReadinessPolicy implements NodeReadiness {
         /** Returns true while this node stays behind, and sends its clients to other nodes. */
         boolean shedsClients();
 
-        /** Returns the monotonic time at which the last read barrier succeeded, or empty if none has since this node started. */
+        /**
+         * Returns the monotonic time at which the last read barrier succeeded. Empty if none has since this node started, or if the leader
+         * does not know of this replica yet.
+         */
         OptionalLong lastBarrierNanos();
 
         /** Returns false if this node always starts empty, which would permit everything. */
