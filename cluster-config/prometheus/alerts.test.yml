@@ -1135,6 +1135,21 @@ tests:
               summary: shop/cart has no healthy instance
               description: "To see why, run: registryctl history cart --ns shop"
 
+  - name: the last healthy instance crashes while another is in maintenance
+    interval: 15s
+    input_series:
+      - series: 'registry_node_ready{job="registry", instance="n1"}'
+        values: '1+0x40'
+      - series: 'registry_service_unavailable{job="registry", instance="n1", cause="maintenance", service_namespace="shop", service_name="cart"}'
+        values: '_x4 1+0x35'
+      - series: 'registry_service_instances{job="registry", instance="n1", health="lost", service_namespace="shop", service_name="cart"}'
+        values: '_x4 1+0x35'
+    promql_expr_test:
+      - expr: count by (service_name, alertstate) (ALERTS{alertname="RegistryServiceUnavailable"})
+        eval_time: 4m
+        exp_samples:
+          - { labels: '{service_name="cart", alertstate="firing"}', value: 1 }
+
   - name: a failed last instance pages once, at once if any node has had a consumer, and otherwise after two minutes
     interval: 15s
     input_series:

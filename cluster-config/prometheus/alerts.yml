@@ -214,11 +214,13 @@ groups:
 
       - alert: RegistryServiceUnavailable
         # Covers what may be a restart. Drops the cause, so that the alert continues when the last instance is removed.
+        # Maintenance is no excuse if an instance is lost, because that one was meant to serve the calls.
         expr: >-
           max by (job, service_namespace, service_name) (
             (registry_service_unavailable or registry_service_instances{health="healthy"} == 0 and ignoring (health) registry_service_in_use)
             and on (job, instance) registry_node_ready == 1
-            unless ignoring (health, cause) registry_service_unavailable{cause="maintenance"})
+            unless ignoring (health, cause) (
+              registry_service_unavailable{cause="maintenance"} unless ignoring (health, cause) registry_service_instances{health="lost"}))
           unless on (job, service_namespace, service_name) ALERTS{alertname="RegistryLastInstanceGone"}
         for: 2m
         labels: { severity: critical }
