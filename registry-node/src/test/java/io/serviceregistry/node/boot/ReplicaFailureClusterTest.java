@@ -9,6 +9,7 @@ import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.RealSocketErrors;
+import io.serviceregistry.testkit.LinkConditions;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
 import io.serviceregistry.testkit.TcpProxy;
@@ -176,9 +177,8 @@ class ReplicaFailureClusterTest {
     @Test
     @LongForm
     void aReplicaThatIsCutOffServesOnlyLocalReadsAndNoneAfterItsRestart() {
-        try (TcpProxy link = startWithProxy()) {
-            RestNode voter =
-                    new RestNode("http://127.0.0.2:" + nodes.member("n1").httpPort());
+        try (TcpProxy link = startWithProxy(LinkConditions.UNLIMITED)) {
+            RestNode voter = voterBehindProxy();
             RestNode replica = node("r1").awaitReady();
             replica.register("dead", TTL);
             assertThat(replica.instances()).containsExactly("dead");
@@ -210,7 +210,7 @@ class ReplicaFailureClusterTest {
     @Test
     @LongForm
     void aReplicaThatAFirewallRejectsDoesNotTellItsClientsToStay() {
-        try (TcpProxy link = startWithProxy()) {
+        try (TcpProxy link = startWithProxy(LinkConditions.UNLIMITED)) {
             RestNode replica = node("r1").awaitReady();
             eventually(() -> assertThat(replica.status().get("awaits_quorum").asBoolean())
                     .isFalse());
@@ -223,15 +223,35 @@ class ReplicaFailureClusterTest {
         }
     }
 
+    @Test
+    @LongForm
+    void leasesSurviveIfTheFirstReplicaIsCutOffAsSoonAsItIsReady() {
+        // The delay keeps a report in transit for longer than the test needs to cut the link.
+        try (TcpProxy link = startWithProxy(LinkConditions.delayed(Duration.ofMillis(300)))) {
+            node("r1").awaitReady();
+
+            link.cut();
+
+            RestNode voter = voterBehindProxy();
+            voter.register("dead", TTL);
+            assertStaysRegistered(voter, "no replica is ready");
+        }
+    }
+
     /** Starts a voter, and a replica that reaches it through the returned proxy. */
-    private TcpProxy startWithProxy() {
+    private TcpProxy startWithProxy(LinkConditions conditions) {
         nodes = NodeProcesses.planned(1, directory, NodeEnvironment.LOOPBACK)
                 .withHttp(1)
                 .withSettings(id -> id.equals("n1") ? "  bind-host: 127.0.0.2" : "");
         nodes.start();
         nodes.start(nodes.addReplica());
         int port = nodes.member("n1").peerPort();
-        return new TcpProxy(new InetSocketAddress("127.0.0.1", port), new InetSocketAddress("127.0.0.2", port));
+        return new TcpProxy(
+                new InetSocketAddress("127.0.0.1", port), new InetSocketAddress("127.0.0.2", port), conditions);
+    }
+
+    private RestNode voterBehindProxy() {
+        return new RestNode("http://127.0.0.2:" + nodes.member("n1").httpPort());
     }
 
     private void start(int voters, int replicas, String settings) {
