@@ -212,6 +212,23 @@ class ConsulAgentClusterTest {
     }
 
     @Test
+    void aReloadDoesNotLetCallersRunScripts() throws Exception {
+        String service = "{'Name': 'script', 'Check': {'Args': ['true'], 'Interval': '1s'}}";
+        write("consul.d/scripts.hcl", "enable_script_checks = true");
+        try {
+            assertThat(call("PUT /v1/agent/reload", "")).startsWith("200");
+
+            for (String namespace : List.of("default", "first-used-after-the-reload")) {
+                assertThat(call("PUT /v1/agent/service/register?ns=" + namespace, service))
+                        .contains("Scripts are disabled");
+            }
+        } finally {
+            Files.delete(folder.resolve("agent/consul.d/scripts.hcl"));
+            call("PUT /v1/agent/reload", "");
+        }
+    }
+
+    @Test
     void theAgentRunsTheChecksThatAnApplicationRegisters() throws Exception {
         register(
                 "{'Name': 'app', 'Checks': [{'CheckID': 'http', 'HTTP': 'http://localhost:%d/livez', 'Interval': '1s'},"

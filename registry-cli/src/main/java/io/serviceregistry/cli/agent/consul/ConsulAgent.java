@@ -68,6 +68,10 @@ public final class ConsulAgent {
     private final ConsulUpstream upstream;
     private final @Nullable ConsulAgent host;
     private final ConsulNamespaceAgents namespaces;
+
+    /** Fixed at startup for all namespaces, because only the startup verifies that no caller on the network can run scripts. */
+    private final boolean remoteScripts;
+
     private volatile ConsulAgentConfig config;
     private volatile String address = "";
     private volatile boolean stopping;
@@ -121,8 +125,8 @@ public final class ConsulAgent {
         catalog = new ConsulCatalogWriter(upstream, state.namespace(), options.ttl(), log);
         antiEntropy =
                 new ConsulAntiEntropy(state, catalog, clock, options.ttl().multipliedBy(TTLS_PER_COMPARISON), log);
-        writes = new ConsulAgentWrites(
-                state, catalog, antiEntropy, identity, options.remoteScripts() || config.remoteScripts());
+        remoteScripts = host == null ? options.remoteScripts() || config.remoteScripts() : host.remoteScripts;
+        writes = new ConsulAgentWrites(state, catalog, antiEntropy, identity, remoteScripts);
         heartbeat = new ConsulNodeHeartbeat(upstream, state.namespace(), clock, options.ttl());
         rejections = new RejectedRegistrationLog(new LogRateLimiter(clock::monotonicNanos), log);
         namespaces = host == null ? new ConsulNamespaceAgents(this, folder, log) : host.namespaces;
@@ -140,7 +144,7 @@ public final class ConsulAgent {
         try {
             formerName = stateFile.open(apiPort);
             apply(config);
-            stateFile.restore(state, options.remoteScripts() || config.remoteScripts(), log);
+            stateFile.restore(state, remoteScripts, log);
             writes.define(config); // a check in a file may belong to a restored service
             antiEntropy.onLoaded();
         } catch (IOException e) {
@@ -343,6 +347,9 @@ public final class ConsulAgent {
         writes.define(next);
         if (host == null && !options.configPaths().isEmpty()) {
             next.warnings().forEach(warning -> log.accept("warning: " + warning));
+            if (remoteScripts != (options.remoteScripts() || next.remoteScripts())) {
+                log.accept("warning: the change of enable_script_checks takes effect only after a restart");
+            }
             log.accept("Read the Consul configuration; services: "
                     + next.services().size() + ", checks: " + next.checks().size());
         }
