@@ -21,8 +21,11 @@ public final class ChangePlanner {
     public PlannedChange apply(ManagedResource desired, ApplySet set, boolean adopt) {
         PlannedChange change = compare(desired, Action.CONFLICT);
         ManagedResource current = change.current();
-        if (current == null || change.action() == Action.CONFLICT || current.isOwnedBy(set)) {
+        if (current == null || change.action() == Action.CONFLICT) {
             return change;
+        }
+        if (current.isOwnedBy(set)) {
+            return PruneGuard.recordRemovedHash(change);
         }
         if (adopt) {
             return desired.isOwned() ? new PlannedChange(Action.UPDATE, desired, current, "adopted") : change;

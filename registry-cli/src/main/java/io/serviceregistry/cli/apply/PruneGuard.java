@@ -21,6 +21,17 @@ public final class PruneGuard {
                 : change;
     }
 
+    /** Updates the ownership mark of a token whose entry has lost its hash, because {@link #keepTokenSecret} relies on that mark. */
+    static PlannedChange recordRemovedHash(PlannedChange change) {
+        return change.action() == Action.UNCHANGED
+                        && change.resource() instanceof GrantResource desired
+                        && change.current() instanceof GrantResource stored
+                        && desired.isTokenAppliedWithoutHash()
+                        && !stored.isTokenAppliedWithoutHash()
+                ? change.as(Action.UPDATE, "its entry no longer has a token-hash")
+                : change;
+    }
+
     /**
      * Removes the rules of a token instead of deleting it, if its entry had no hash. The token loses its access as the files demand, but
      * the cluster keeps the only copy of the hash, so restoring the entry undoes the change.

@@ -69,6 +69,24 @@ class ApplyAndImportClusterTest {
     }
 
     @Test
+    void pruningKeepsATokenOnceItsHashHasBeenRemovedFromItsEntry() throws IOException {
+        String entry = "grants: [{who: 'token:renewed', %sallow: 'discover:a'}]";
+        apply(
+                0,
+                "renewed",
+                entry.formatted("token-hash: " + Token.generate("renewed").hash() + ", "),
+                "");
+        run(0, "token rotate renewed --overlap 0s --out ~/renewed.token");
+        apply(0, "renewed", entry.formatted(""), "");
+        assertThat(apply(0, "renewed", entry.formatted(""), "")).isEqualTo("1 unchanged.\n");
+
+        assertThat(apply(0, "renewed", "", "--prune --allow-empty")).contains("--prune-tokens");
+
+        apply(0, "renewed", entry.formatted(""), "");
+        assertThat(run(0, "whoami --token-file ~/renewed.token")).contains("discover:default/a");
+    }
+
+    @Test
     void aSecondRunChangesNothingAndPruningDeletesOnlyItsOwnResources() throws IOException {
         Token token = Token.generate("shop");
         Files.writeString(folder.resolve("shop.token"), token.text());
