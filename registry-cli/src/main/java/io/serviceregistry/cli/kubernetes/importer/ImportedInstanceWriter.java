@@ -3,12 +3,15 @@ package io.serviceregistry.cli.kubernetes.importer;
 import io.serviceregistry.cli.kubernetes.api.KubeResource;
 import io.serviceregistry.cli.kubernetes.model.KubeName;
 import io.serviceregistry.cli.kubernetes.sync.CopyTarget;
+import io.serviceregistry.cli.kubernetes.sync.KubeBridgeSettings;
 import io.serviceregistry.client.AsyncRegistryClient;
 import io.serviceregistry.client.IndeterminateException;
 import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.InstanceExistsException;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
+import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegisterCondition;
 import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.UnauthenticatedException;
@@ -31,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the imported instances to the registry. Every write is conditional on the absence of the instance or on its lease id, so it never
- * affects an instance that another client has registered.
+ * affects another client's instance, unless that has the id, the endpoints and the lease policy of an imported one.
  */
 public final class ImportedInstanceWriter
         implements CopyTarget<InstanceKey, InstanceSpec, ImportedInstanceWriter.Copy> {
@@ -162,8 +165,32 @@ public final class ImportedInstanceWriter
             return registry.update(update)
                     .thenApply(response -> new Written(new Copy(spec, copy.leaseId()), response.modifiedRevision()));
         }
-        RegisterCondition condition =
-                copy == null ? RegisterCondition.ifAbsent() : RegisterCondition.previousLease(copy.leaseId());
+        return copy == null
+                ? register(spec, RegisterCondition.ifAbsent()).exceptionallyCompose(failure -> reclaim(spec, failure))
+                : register(spec, RegisterCondition.previousLease(copy.leaseId()));
+    }
+
+    /**
+     * Replaces an imported instance whose metadata a client has overwritten. It has lost the mark by which the watch selects it, and has no
+     * TTL, so it would outlive its pod.
+     */
+    private CompletableFuture<Written> reclaim(InstanceSpec spec, Throwable failure) {
+        if (!(failure.getCause() instanceof InstanceExistsException)) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        return registry.getInstance(spec.key(), ReadOptions.linearizable()).thenCompose(response -> {
+            InstanceSpec found = response.instance().declaredSpec();
+            return !found.metadata().containsKey(KubeBridgeSettings.SOURCE_KEY)
+                            && found.endpoints().equals(spec.endpoints())
+                            && found.lease().equals(spec.lease())
+                    ? register(
+                            spec,
+                            RegisterCondition.previousLease(response.instance().leaseId()))
+                    : CompletableFuture.failedFuture(failure);
+        });
+    }
+
+    private CompletableFuture<Written> register(InstanceSpec spec, RegisterCondition condition) {
         return registry.register(spec, condition)
                 .thenApply(lease -> new Written(new Copy(spec, lease.leaseId()), lease.revision()));
     }

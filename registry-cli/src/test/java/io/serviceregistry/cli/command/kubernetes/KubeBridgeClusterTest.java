@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -85,6 +86,23 @@ class KubeBridgeClusterTest {
 
             kube.delete("Service", "web");
             eventually(() -> assertThat(fixture.statuses("web")).containsExactly("pod-9 UP"));
+        }
+    }
+
+    @Test
+    void keepsFollowingAPodWhoseMetadataAnOperatorHasReplaced() {
+        kube.put(KubeFixtures.slice("web-a", "web", List.of(KubeFixtures.pod(1, true, false))));
+        try (RunningCommand bridge = fixture.bridge("--removal-delay=200ms")) {
+            awaitLog(bridge, "In sync");
+            Instance pod = fixture.instances("web").get(0);
+
+            var unused = fixture.registry.update(
+                    InstanceUpdate.of(pod.key(), pod.leaseId()).withMetadata(Map.of("note", "slow")));
+
+            eventually(() -> assertThat(fixture.instances("web").get(0).spec().metadata())
+                    .isEqualTo(pod.spec().metadata()));
+            kube.delete("Service", "web");
+            eventually(() -> assertThat(fixture.statuses("web")).isEmpty());
         }
     }
 
