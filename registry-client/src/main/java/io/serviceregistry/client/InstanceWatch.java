@@ -39,6 +39,14 @@ public final class InstanceWatch implements AutoCloseable {
     }
 
     /**
+     * Returns the revision of the first snapshot that this watch received after the registry was last restored or recreated, or 0 if it has
+     * seen neither. Instances that are missing from that snapshot may still be running. Call this method after {@link #current()}.
+     */
+    public long restoredAtRevision() {
+        return kept.restoredAtRevision();
+    }
+
+    /**
      * If a service of the query did not exist at the last snapshot, and nothing has changed since, returns up to 10 namespaces in which the
      * caller may discover a service of that name.
      */

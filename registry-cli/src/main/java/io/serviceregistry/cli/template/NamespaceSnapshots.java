@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Converts the states of a namespace watch into snapshots. If the revision decreases, the registry has lost its data or was restored.
- * Missing instances are then retained for their TTL, which gives them time to re-register, so that a proxy does not lose all its servers.
+ * Converts the states of a namespace watch into snapshots. If the registry has lost its data or was restored,
+ * missing instances are retained for their TTL, which gives them time to re-register, so that a proxy does not lose all its servers.
  * The holder of an exclusive tag is not retained, because the registry may give the tag to another instance.
  */
 final class NamespaceSnapshots {
@@ -35,12 +35,13 @@ final class NamespaceSnapshots {
 
     /** Returns the snapshot for a watch state. The result is the same object until an instance changes. */
     @SuppressWarnings("ReferenceEquality") // NONE equals the state of an empty registry
-    ServiceSnapshot of(ClusterResult<WatchedInstances> result, long nowNanos) {
+    ServiceSnapshot of(ClusterResult<WatchedInstances> result, long restoredAtRevision, long nowNanos) {
         WatchedInstances current = result.value();
         if (current == WatchedInstances.NONE) {
             return snapshot;
         }
-        if (retainsMissing && current.revision() < last.revision()) {
+        boolean restored = last.revision() < restoredAtRevision && restoredAtRevision <= current.revision();
+        if (retainsMissing && (restored || current.revision() < last.revision())) {
             for (Instance instance : last.all()) {
                 if (instance.spec().holdsExclusiveTag()) {
                     continue;

@@ -56,7 +56,7 @@ public final class TemplateSectionWatch {
                 ReadOptions.linearizable()));
         NamespaceSnapshots snapshots = new NamespaceSnapshots(!query.passingOnly());
         return new TemplateSectionWatch(
-                () -> snapshots.of(watch.currentInCluster(), clock.monotonicNanos()),
+                () -> snapshots.of(watch.currentInCluster(), watch.restoredAtRevision(), clock.monotonicNanos()),
                 watch::state,
                 watch::isStale,
                 List::of,

@@ -12,7 +12,10 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
 import io.serviceregistry.testkit.SmallDisk;
+import io.serviceregistry.testkit.TcpProxy;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,6 +102,39 @@ class TemplateClusterTest {
         RunningCommand second = template(address, "out", "--once", "--timeout=1m", "--reload=true");
         assertThat(second.awaitExit()).isZero();
         assertThat(second.printed().out()).isEqualToIgnoringNewLines("reloaded");
+    }
+
+    /** A restored cluster continues from a higher revision, like the second cluster here. */
+    @Test
+    void aListOfServicesKeepsTheInstancesThatARestoredClusterLacks() throws Exception {
+        Files.writeString(folder.resolve("in"), "{{#services}}{{#instances}}{{id}} {{/instances}}{{/services}}");
+        try (EmbeddedRegistry lost = startWith("p1");
+                EmbeddedRegistry restored = startWith("p2", "p3", "p4");
+                TcpProxy balancer = TcpProxy.to(socketAddress(lost));
+                RunningCommand template = template(balancer.hostAndPort(), "out", "--reload=true")) {
+            awaitReloads(template, 1);
+
+            balancer.retarget(socketAddress(restored));
+
+            awaitReloads(template, 2);
+            assertThat(folder.resolve("out")).hasContent("p1 p2 p3 p4 ");
+        }
+    }
+
+    private static EmbeddedRegistry startWith(String... ids) {
+        EmbeddedRegistry registry = EmbeddedRegistry.start();
+        try (RegistryClient client = RegistryClient.builder()
+                .addresses(registry.address())
+                .callDeadline(TIMEOUT)
+                .build()) {
+            List.of(ids).forEach(id -> register(client, id));
+        }
+        return registry;
+    }
+
+    private static InetSocketAddress socketAddress(EmbeddedRegistry registry) {
+        return new InetSocketAddress(
+                "127.0.0.1", URI.create("//" + registry.address()).getPort());
     }
 
     @Test

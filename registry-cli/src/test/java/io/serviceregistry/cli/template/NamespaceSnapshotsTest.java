@@ -71,6 +71,6 @@ class NamespaceSnapshotsTest {
     }
 
     private ServiceSnapshot snapshotOf(WatchedInstances watched, long nowNanos) {
-        return snapshots.of(new ClusterResult<>(watched, "local", false), nowNanos);
+        return snapshots.of(new ClusterResult<>(watched, "local", false), 0, nowNanos);
     }
 }

@@ -15,6 +15,7 @@ import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.CallRetrySafety;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.ErrorClassifier;
 import io.serviceregistry.client.internal.call.FailureDiagnosis;
 import io.serviceregistry.client.internal.call.FederationErrors;
@@ -100,7 +101,9 @@ public final class ReconnectingWatch {
     private long credentialsAtSnapshot;
     private long lastResponseNanos;
     private long movedAtNanos;
+    private ClusterIdentity lastCluster = ClusterIdentity.UNKNOWN;
 
+    private volatile long restoredAtRevision;
     private volatile Map<String, List<String>> otherNamespaces = Map.of();
     private volatile ClusterResult<WatchedInstances> current = new ClusterResult<>(WatchedInstances.NONE, "", false);
 
@@ -142,6 +145,20 @@ public final class ReconnectingWatch {
     public ClusterResult<WatchedInstances> currentInCluster() {
         ClusterResult<WatchedInstances> known = current;
         return new ClusterResult<>(known.value(), known.cluster(), isStale()); // bookmarks change the staleness
+    }
+
+    public long restoredAtRevision() {
+        return restoredAtRevision;
+    }
+
+    /** Must run before the snapshot is published, so that a reader who sees the snapshot also sees the restore. */
+    private void detectRestore(WatchUpdate.Synced step) {
+        if (!lastCluster.equals(ClusterIdentity.UNKNOWN)
+                && !step.authoritative()
+                && !step.cluster().continues(lastCluster)) {
+            restoredAtRevision = step.current().revision();
+        }
+        lastCluster = step.cluster();
     }
 
     public List<String> otherNamespaces(String service) {
@@ -367,6 +384,9 @@ public final class ReconnectingWatch {
         }
         lastResponseNanos = loop.nowNanos();
         WatchUpdate step = watched.applyResponse(response);
+        if (step instanceof WatchUpdate.Synced synced) {
+            detectRestore(synced);
+        }
         current = new ClusterResult<>(watched.current(), watched.clusterName(), false);
         if (response.hasSynced()) {
             env.nodes().observeHeader(node, response.getSynced().getHeader());
