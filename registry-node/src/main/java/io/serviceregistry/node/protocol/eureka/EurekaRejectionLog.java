@@ -20,7 +20,7 @@ final class EurekaRejectionLog {
 
     /** Returns the response to a failed call. Logs the failure unless the Eureka server will send the call again. */
     AggregatedHttpResponse respond(String app, String id, Throwable failure) {
-        AggregatedHttpResponse response = EurekaResponses.failure(failure);
+        AggregatedHttpResponse response = EurekaResponses.replicationFailure(failure);
         if (!response.status().equals(HttpStatus.SERVICE_UNAVAILABLE)) {
             log.warn(MessageEscaper.escapeMessage("Cannot copy the instance " + MessageEscaper.quote(id)
                     + " of the application " + MessageEscaper.quote(app) + " from a Eureka server: "

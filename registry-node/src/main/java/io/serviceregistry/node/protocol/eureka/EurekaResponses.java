@@ -9,6 +9,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
+import io.serviceregistry.internal.ErrorCode;
 import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
@@ -50,6 +51,13 @@ final class EurekaResponses {
                 || cause instanceof RequestMemoryException
                 || (cause instanceof ResponseMemoryException full && !full.isTooLarge());
         return error(retryable ? HttpStatus.SERVICE_UNAVAILABLE : problem.status(), problem.detail());
+    }
+
+    /** Like {@link #failure}, but reports overload with status 503, because a Eureka server drops a call that gets 429. */
+    static AggregatedHttpResponse replicationFailure(Throwable thrown) {
+        return ApiErrors.describe(thrown).code() == ErrorCode.OVERLOADED
+                ? error(HttpStatus.SERVICE_UNAVAILABLE, "this node is overloaded")
+                : failure(thrown);
     }
 
     private static Throwable withEurekaFieldNames(Throwable thrown) {

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
 import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
@@ -62,6 +63,14 @@ class EurekaReplicationTest {
         replicator.runRound();
         assertThat(api.find("orders/a")).isEmpty();
         assertThat(eureka.calls()).isEmpty();
+    }
+
+    /** A Eureka server resends a batch only after a 503, and drops a call with any other error. */
+    @Test
+    void aBatchGets503WhileTheNodeIsOverloaded() {
+        api.node.barrier = failedFuture(new TooManyWaitingReadsException(1));
+
+        assertThat(batch("Register a 100").status()).isEqualTo(503);
     }
 
     @Test
