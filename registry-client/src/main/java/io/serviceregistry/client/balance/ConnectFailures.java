@@ -98,11 +98,12 @@ public final class ConnectFailures {
     }
 
     /**
-     * The HTTP clients of the JDK and of Apache have classes of their own. A socket's connect timeout differs only in its message, which the JDK
-     * never translates.
+     * The HTTP clients of the JDK, Apache and Netty have classes of their own. A socket's connect timeout differs only in its message, which
+     * the JDK never translates.
      */
     private static boolean isConnectTimeout(Throwable cause) {
         return cause.getClass().getName().endsWith("ConnectTimeoutException")
+                || cause.getClass().getName().endsWith(".SslHandshakeTimeoutException")
                 || (cause instanceof SocketTimeoutException
                         && "connect timed out".equalsIgnoreCase(cause.getMessage()));
     }

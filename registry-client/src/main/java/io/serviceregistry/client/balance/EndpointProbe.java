@@ -13,13 +13,13 @@ import javax.net.ssl.SSLSocketFactory;
  * Confirms a connect failure, whose exception does not reliably name the address. The connection that failed may be to the target of a
  * redirect, after the instance has processed the request.
  */
-final class EndpointProbe {
+public final class EndpointProbe {
     private static final int TIMEOUT_MILLIS = 1_000;
 
     private EndpointProbe() {}
 
     /** Makes a test connection, which may block for a second, and as long for a TLS handshake. */
-    static boolean acceptsConnections(Endpoint endpoint) {
+    public static boolean acceptsConnections(Endpoint endpoint) {
         return EndpointAddress.read(endpoint.uri())
                 .filter(EndpointProbe::connects)
                 .isPresent();

@@ -79,7 +79,7 @@ public final class CallAttempts {
         return untried.isEmpty() ? instances : untried;
     }
 
-    /** Records the failure of the current attempt, and returns true if the call should go to another instance. May block for a second. */
+    /** Records the failure of the current attempt, and returns true if the call should go to another instance. May block for two seconds. */
     boolean failOver(BalancedServices services, String method, Throwable failure) {
         ServiceInstance failed = chosen;
         chosen = null;
