@@ -1,5 +1,6 @@
 package io.serviceregistry.node.raft.workaround;
 
+import io.serviceregistry.internal.output.LogRateLimiter;
 import io.serviceregistry.node.raft.transport.FollowerPosition;
 import io.serviceregistry.node.raft.transport.MemberResolverProvider;
 import io.serviceregistry.node.raft.transport.RaftIdentityGuard;
@@ -58,6 +59,7 @@ public final class MemberIdTransport implements GrpcServices {
     private final PreVoteEnforcer rounds;
     private final BooleanSupplier isFenced;
     private final RaftIdentityGuard identity;
+    private final LogRateLimiter missingCommitLog;
 
     MemberIdTransport(
             GrpcServicesImpl ratis,
@@ -73,6 +75,7 @@ public final class MemberIdTransport implements GrpcServices {
         this.rounds = rounds;
         this.isFenced = isFenced;
         this.identity = identity;
+        this.missingCommitLog = new LogRateLimiter(clock::monotonicNanos);
         this.names = names;
         this.tls = tls;
         this.silent = new UnresponsiveMemberMonitor(clock, requestTimeout, electionTimeout, this::disconnect);
@@ -215,6 +218,9 @@ public final class MemberIdTransport implements GrpcServices {
         }
         Optional<String> missing = identity.findMissingCommit(request);
         if (missing.isPresent()) {
+            if (missingCommitLog.admit(missing.get())) { // Ratis logs the exception only at a disabled level
+                LOG.warn("Not requesting votes: {}", missing.get());
+            }
             throw new IOException("vote request not sent: " + missing.get());
         }
         if (!rounds.allow(request)) {
