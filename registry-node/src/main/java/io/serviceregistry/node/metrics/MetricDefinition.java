@@ -42,8 +42,10 @@ public enum MetricDefinition {
     LOCK_CLAIMS("registry_lock_claims", "Holders and waiters of all locks"),
     DATA_BYTES("registry_data_size_bytes", "Estimated heap of all stored data"),
     DATA_BYTES_LIMIT("registry_data_max_size_bytes", "Limit on the stored data"),
+    /** Labels: {@code quota_namespace}, {@code resource} (instances, bytes). */
     NAMESPACE_QUOTA_USED(
             "registry_namespace_quota_used", "Instances or bytes that count against the quota of a namespace"),
+    /** Labels: {@code quota_namespace}, {@code resource} (instances, bytes). */
     NAMESPACE_QUOTA_LIMIT("registry_namespace_quota_limit", "Instances or bytes that the quota of a namespace allows"),
     KV_KEYS("registry_kv_keys", "Keys in the key-value store"),
     KV_KEYS_LIMIT("registry_kv_max_keys", "Maximum number of keys"),
@@ -114,7 +116,7 @@ public enum MetricDefinition {
     IS_REPLICA("registry_node_is_replica", "1 if this node is a read replica, 0 if it is a voter"),
     REPLICAS_READY("registry_replicas_ready", "Ready replicas that report to this voter"),
     REPLICAS_MIN_READY("registry_replicas_min_ready", "The setting replicas.min-ready"),
-    /** Every voter has these four for each replica in its status. Labels: {@code replica_id}. */
+    /** Every voter reports the metrics {@code registry_replica_*} for each replica in its status. Labels: {@code replica_id}. */
     REPLICA_READY("registry_replica_ready", "1 if a replica is ready, 0 if it is not or has stopped reporting"),
     /** Labels: {@code replica_id}. */
     REPLICA_LAG("registry_replica_lag_entries", "Log entries by which a replica is behind this voter"),
@@ -143,9 +145,8 @@ public enum MetricDefinition {
     BACKUP_INTERVAL("registry_backup_interval_seconds", "Configured time between scheduled backups"),
     BACKUP_FAILURES("registry_backup_failures_total", "Failures to write a scheduled backup or delete an old one"),
     /**
-     * The queue {@code leave} holds deregistrations, draining and operator commands, {@code read} the log entries that linearizable reads
-     * need, and {@code duty} the leader's internal tasks, mainly lease expiry. Labels: {@code lane} (renewal, leave, read, registration,
-     * duty, key_value).
+     * The queue {@code leave} holds deregistrations, draining and operator commands, and {@code read} the log entries that linearizable
+     * reads need. Labels: {@code lane} (renewal, leave, read, registration, key_value).
      */
     LANE_DEPTH("registry_lane_depth", "Pending writes, by write queue"),
     /**
@@ -242,8 +243,9 @@ public enum MetricDefinition {
     FEDERATION_LIMIT_USAGE("registry_federation_limit_usage", "Highest used fraction of a limit on mirrored instances"),
 
     /**
-     * The operation is the gRPC method, or the HTTP method and route. The outcome is {@code OK}, the error reason, {@code CANCELLED} if the
-     * caller cancelled, or otherwise the gRPC or HTTP status. Labels: {@code door} (grpc, http, dns), {@code operation}, {@code outcome}.
+     * The operation is the gRPC method, the HTTP method and route, or the DNS record type. The outcome is {@code OK}, {@code CANCELLED}, the
+     * error reason or status of a gRPC call, the status code of an HTTP request, or the result of a DNS query.
+     * Labels: {@code door} (grpc, http, dns), {@code operation}, {@code outcome}.
      */
     REQUESTS("registry_requests_total", "Completed requests, by protocol (door), operation and outcome"),
     /**

@@ -117,7 +117,6 @@ final class PeerMessageMapper {
             case READ -> Lane.LANE_READ;
             case REGISTRATION -> Lane.LANE_REGISTRATION;
             case KEY_VALUE -> Lane.LANE_KEY_VALUE;
-            case DUTY -> throw new IllegalArgumentException("lane: DUTY (expected: one that is forwarded)");
         };
     }
 

@@ -10,8 +10,6 @@ public enum WritePriority {
     READ,
     /** Registrations and updates of instances. */
     REGISTRATION,
-    /** Internal tasks of the nodes, mainly lease expiry. Ordered after every renewal that has already arrived. */
-    DUTY,
     /** Writes to the key-value store. Shed first and rate-limited, so that they never delay discovery. */
     KEY_VALUE
 }

@@ -17,14 +17,14 @@ class WriteQueuesTest {
     @Test
     void drainsByPriorityThenInArrivalOrder() {
         PendingWrite registration = offered(WritePriority.REGISTRATION, 10);
-        PendingWrite duty = offered(WritePriority.DUTY, 10);
+        PendingWrite key = offered(WritePriority.KEY_VALUE, 10);
         PendingWrite read = offered(WritePriority.READ, 10);
         PendingWrite first = offered(WritePriority.RENEWAL, 10);
         PendingWrite leave = offered(WritePriority.LEAVE, 10);
         PendingWrite second = offered(WritePriority.RENEWAL, 10);
 
         assertThat(queues.take(100, 1_000, cost -> true))
-                .containsExactly(first, second, leave, read, registration, duty);
+                .containsExactly(first, second, leave, read, registration, key);
     }
 
     @Test
