@@ -68,7 +68,7 @@ raft:
   # `raft.election-timeout-max`. Shorter timeouts detect a failed leader sooner, but may mistake a pause for a failure.
   # The maximum must be at least 1.5 times the minimum.
   election-timeout-min: 500ms  # 100ms to 1m
-  # The longest time that a node without a leader waits before it starts an election.
+  # The upper bound of the election timeout. After failed elections, a node waits longer.
   election-timeout-max: 1000ms  # 100ms to 2m
   # The timeout of a request between nodes.
   request-timeout: 2s  # 100ms to 1m
@@ -103,11 +103,12 @@ disk:
 # Scheduled backups. See Backup and disaster recovery (docs/operations/backup.md).
 backup:
   # A directory outside `data-dir`, preferably on another disk. Several nodes may share it. If empty, the node uses
-  # `backups` beside `data-dir`, and limits it to a tenth of the file system.
+  # `backups` beside `data-dir`, and limits it to a tenth of the file system. If `data-dir` is a mount point, or its
+  # parent is not writable, the node uses `backups` inside `data-dir`.
   dir: ""
   # The time between two backups.
   interval: 1h  # 1s to 30d
-  # The number of its own backups that this node retains. With 0, it takes none.
+  # The number of its own backups that this node normally retains. With 0, it takes none.
   keep: 24  # 0 to 1000
 
 # Leases.
@@ -122,7 +123,7 @@ lease:
 # Request deduplication. These settings are cluster-wide. The cluster retains the outcome of each write, so that a
 # retry is idempotent.
 requests:
-  # The minimum time for which an outcome is retained. Clients are guaranteed ten minutes.
+  # The minimum time for which an outcome is retained, unless its client acknowledges it earlier.
   window: 10m  # 10m to 24h
   # The maximum size of the deduplication table, which has one entry for each client id and one for each retained
   # outcome. If the table is full, new writes are rejected. The data size limit also bounds the table, to one entry for
@@ -135,9 +136,9 @@ storm:
   # During a mass expiry, a service enters self-preservation if it loses more than this percentage of its instances. 100
   # disables the feature.
   percent: 50  # 1 to 100
-  # The minimum number of expired leases that counts as a mass expiry of a zone.
+  # The minimum number of expired leases that counts as a mass expiry, in a zone or in the whole registry.
   min-lapses: 5  # 1 to 1000000
-  # The maximum duration of self-preservation.
+  # The duration after which self-preservation ends, unless an operator extends it.
   max-hold: 10m  # 1s to 24h
 
 # Consistency check. The nodes compare digests of their state. A node that diverges from the majority stops serving.
@@ -157,7 +158,8 @@ watch:
   # `watch.history-changes` is reached.
   history-size: 64MB  # 1MB to 4GB
   # The maximum number of concurrent watches on this node. At the limit, a new watch evicts a watch
-  # (docs/operations/sizing.md#fair-share-of-watches) of the caller that has the most.
+  # (docs/operations/sizing.md#fair-share-of-watches) of the caller that has the most, or is rejected if its own caller
+  # has about as many.
   max-watches: 30000  # 1 to 1000000
 
 # Key-value store.
@@ -222,21 +224,23 @@ limits:
   max-connections-per-address: 100000  # 1 to 10000000
 
 # Running without security.
-# Lets the node start without `tls.mode: required` and `auth.mode: closed`, although it needs them
-# (docs/operations/security.md). Anyone who can reach its ports can then read and change all data.
+# A node that listens beyond loopback or has credentials needs (docs/operations/security.md) `tls.mode: required` and
+# `auth.mode: closed`. This setting lets it start without them. Without access control, anyone who can reach its ports
+# can read and change all data.
 insecure: false  # true or false
 
 # TLS. These settings apply to all ports but DNS. See Security (docs/operations/security.md). All files are in PEM
 # format.
 tls:
-  # `accept` and `prefer` also accept plaintext. They are the intermediate steps for enabling TLS without downtime.
+  # `accept` and `prefer` are the intermediate steps for enabling TLS without downtime, and accept both TLS and
+  # plaintext. With `accept`, the node itself still connects to other nodes in plaintext.
   mode: "off"  # off, accept, prefer or required
   # The file with the node's certificate, followed by its chain. The certificate's only URI subject alternative name
   # must be `spiffe://CLUSTER/node/NODE`.
   cert: ""
   # The private key of that certificate.
   key: ""
-  # The trusted root certificates.
+  # The trusted root certificates for clients, and for nodes unless `tls.nodes-ca` is set.
   ca: ""
   # The trusted root certificates for nodes, if they differ from `tls.ca`.
   nodes-ca: ""
@@ -250,8 +254,8 @@ tls:
 
 # Authentication and access control. See Security (docs/operations/security.md).
 auth:
-  # `closed` enforces access control: callers need permissions. If the leader has this value, the whole cluster enforces
-  # access control. To stop enforcing access control
+  # `closed` enforces access control: callers need permissions. It requires `auth.operators`. If the leader has this
+  # value, the whole cluster enforces access control. To stop enforcing access control
   # (docs/operations/security.md#enable-tls-and-access-control-without-downtime), remove the value from all nodes, and
   # then run `registryctl access open`.
   mode: open  # open or closed
@@ -311,21 +315,21 @@ ui:
 # Rate limits. Each rate limit (docs/operations/security.md#rate-limits) is the number of requests per second that one
 # caller may send to this node. 0 means unlimited.
 budget:
-  # Read requests.
+  # Read requests, including long polls.
   reads: 200000  # 0 to 10000000
   # Write requests.
   writes: 50000  # 0 to 10000000
   # Renewal requests, each with up to 10,000 leases.
   renewals: 200000  # 0 to 10000000
-  # New watches and long polls.
+  # New watches and xDS streams.
   watches: 20000  # 0 to 10000000
 
 # Audit log. The audit log (docs/operations/security.md#audit-log) records the writes that this node receives, except
-# for renewals.
+# for renewals and requests that are malformed, exceed a rate limit or arrive before the node is ready.
 audit:
-  # The path of the audit log. If empty, the log is written to `audit.log` in the data directory, and only while access
-  # control is enforced. The value `off` has the same effect as an empty value, so it does not disable the log while
-  # access control is enforced.
+  # The path of the audit log. If empty, the log is written to `audit.log` in the data directory, and records only
+  # changes of tokens, grants and the access mode unless access control is enforced. The value `off` has the same effect
+  # as an empty value, so it does not disable the log.
   file: ""
   # At this size the file is rotated to `FILE.1`, which replaces the previous `FILE.1`.
   max-size: 64MB  # 16KB to 1024GB
@@ -354,8 +358,9 @@ eureka:
   peers: ""
 
 # Consul API. These settings configure the Consul API, which consists of `/v1/agent`, `/v1/catalog`, `/v1/health`,
-# `/v1/status`, `/v1/kv`, `/v1/txn`, `/v1/session` and `/v1/event`. Connect is not supported. See Consul API
-# (docs/reference/consul-api.md) for the supported endpoints, the limits and the differences from Consul.
+# `/v1/status`, `/v1/kv`, `/v1/txn`, `/v1/session`, `/v1/event` and `/v1/query/NAME/execute`. Connect is not
+# supported. See Consul API (docs/reference/consul-api.md) for the supported endpoints, the limits and the differences
+# from Consul.
 consul:
   # Serves the Consul API.
   enabled: false  # true or false

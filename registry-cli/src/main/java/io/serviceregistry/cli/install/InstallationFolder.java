@@ -145,8 +145,8 @@ public record InstallationFolder(CertsFolder certs) {
             require(
                     ids.add(id),
                     "node id: '" + id + "' is given twice, or " + certs.root()
-                            + " already has it (for new certificates, use 'certs renew'; to correct a cluster that was"
-                            + " never installed, delete the directory)");
+                            + " already has it (for new certificates, use 'certs renew'; to replace a removed node, delete"
+                            + " only its subdirectory; to correct a cluster that was never installed, delete the directory)");
             require(
                     !host.startsWith("*") && !host.matches("[0.:]+"),
                     "host: '" + host + "' (expected: the name or address at which the other nodes reach " + id + ')');

@@ -156,7 +156,7 @@ record ServiceRegistryProperties(
      *
      * @param enabled Whether to discover other services through the registry.
      * @param loadBalancing Whether calls follow weights, avoid failing instances, and go to another instance if they cannot connect. If
-     *     false, Spring Cloud LoadBalancer keeps its own defaults.
+     *     false, Spring Cloud LoadBalancer chooses instances by its own round robin.
      * @param lookupTimeout Maximum time for which the first lookup of a service waits for the registry. Later lookups do not wait.
      * @param cacheDirectory Directory in which to cache discovered instances, so that they are available if the application starts while
      *     the registry is unreachable. If not set, nothing is cached on disk.

@@ -152,8 +152,9 @@ public record NodeConfig(
 
     private static boolean readInsecure(TypedConfigReader values) {
         return values.section("", "Running without security", "").flag(INSECURE, false, """
-                Lets the node start without `tls.mode: required` and `auth.mode: closed`, although it
-                [needs them](../operations/security.md). Anyone who can reach its ports can then read and change all data.""");
+                A node that listens beyond loopback or has credentials [needs](../operations/security.md) `tls.mode: required` and
+                `auth.mode: closed`. This setting lets it start without them. Without access control, anyone who can reach its ports can read
+                and change all data.""");
     }
 
     public TrustedProxies proxies() {

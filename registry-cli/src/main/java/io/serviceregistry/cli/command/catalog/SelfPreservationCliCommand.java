@@ -33,8 +33,9 @@ import picocli.CommandLine.Option;
         name = "hold",
         description = {
             "Manage self-preservation after a mass expiry of leases.",
-            "If most leases of a service expire at once, the registry holds the service: it keeps"
-                    + " returning the expired instances and does not remove them."
+            "If a mass expiry looks like a network partition, the registry retains the expired"
+                    + " instances of each service that has lost most of them. A lookup returns them"
+                    + " only if no live instance matches."
         })
 public final class SelfPreservationCliCommand extends CommandGroup {
     @Command(name = "list", description = "List the services in self-preservation, with their remaining time.")

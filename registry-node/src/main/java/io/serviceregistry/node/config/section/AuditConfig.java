@@ -18,11 +18,12 @@ public record AuditConfig(Path file, boolean always, long maxBytes) {
 
     public static AuditConfig read(TypedConfigReader values, Path dataDir) {
         SettingsSection section = values.section("audit", "Audit log", """
-                The [audit log](../operations/security.md#audit-log) records the writes that this node receives, except for renewals.""");
+                The [audit log](../operations/security.md#audit-log) records the writes that this node receives, except for renewals
+                and requests that are malformed, exceed a rate limit or arrive before the node is ready.""");
         String text = section.text(FILE, "", """
-                The path of the audit log. If empty, the log is written to `audit.log` in the data directory, and only while access control
-                is enforced. The value `off` has the same effect as an empty value, so it does not disable the log while access control is
-                enforced.""");
+                The path of the audit log. If empty, the log is written to `audit.log` in the data directory, and records only changes
+                of tokens, grants and the access mode unless access control is enforced. The value `off` has the same effect as an empty value,
+                so it does not disable the log.""");
         boolean off = text.matches("(?i)off|false|no|none|disabled?");
         if (off) {
             values.warn(FILE + ": " + text

@@ -42,7 +42,8 @@ public record AuthConfig(
                 See [Security](../operations/security.md).""");
         return new AuthConfig(
                 section.choice(MODE, Mode.OPEN, """
-                        `closed` enforces access control: callers need permissions. If the leader has this value, the whole cluster enforces
+                        `closed` enforces access control: callers need permissions. It requires `auth.operators`.
+                        If the leader has this value, the whole cluster enforces
                         access control. To
                         [stop enforcing access control](../operations/security.md#enable-tls-and-access-control-without-downtime), remove
                         the value from all nodes, and then run `registryctl access open`.""") == Mode.CLOSED,

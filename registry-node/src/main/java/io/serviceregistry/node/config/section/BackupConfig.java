@@ -26,7 +26,8 @@ public record BackupConfig(Optional<Path> dir, boolean isDefaultDir, Duration in
                 See [Backup and disaster recovery](../operations/backup.md).""");
         String text = section.text(DIR, "", """
                 A directory outside `data-dir`, preferably on another disk. Several nodes may share it. If empty, the node uses
-                `backups` beside `data-dir`, and limits it to a tenth of the file system.""");
+                `backups` beside `data-dir`, and limits it to a tenth of the file system. If `data-dir` is a mount point, or its parent is not
+                writable, the node uses `backups` inside `data-dir`.""");
         Optional<Path> named = values.findDirectory(DIR);
         if (named.isPresent() && absolute(named.get()).startsWith(absolute(dataDir))) {
             throw new ConfigException(DIR, text, "a directory outside node.data-dir, so that it outlives the data");
@@ -36,7 +37,10 @@ public record BackupConfig(Optional<Path> dir, boolean isDefaultDir, Duration in
         }
         Duration interval = section.duration(INTERVAL, "1h", "1s..30d", "The time between two backups.");
         int keep = section.number(
-                KEEP, 24, "0..1_000", "The number of its own backups that this node retains. With 0, it takes none.");
+                KEEP,
+                24,
+                "0..1_000",
+                "The number of its own backups that this node normally retains. With 0, it takes none.");
         Optional<Path> dir = keep == 0 ? Optional.empty() : named.or(() -> Optional.of(defaultDir(absolute(dataDir))));
         return new BackupConfig(dir, named.isEmpty(), interval, keep);
     }

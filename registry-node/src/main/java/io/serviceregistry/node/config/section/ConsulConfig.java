@@ -47,7 +47,7 @@ public record ConsulConfig(
     public static ConsulConfig read(TypedConfigReader values) {
         SettingsSection section = values.section("consul", "Consul API", """
                 These settings configure the Consul API, which consists of `/v1/agent`, `/v1/catalog`, `/v1/health`, `/v1/status`,
-                `/v1/kv`, `/v1/txn`, `/v1/session` and `/v1/event`. Connect is not supported. See
+                `/v1/kv`, `/v1/txn`, `/v1/session`, `/v1/event` and `/v1/query/NAME/execute`. Connect is not supported. See
                 [Consul API](consul-api.md) for the supported endpoints, the limits and the differences from Consul.""");
         CompatApiConfig protocol = CompatApiConfig.read(
                 section, "Consul", 0, """

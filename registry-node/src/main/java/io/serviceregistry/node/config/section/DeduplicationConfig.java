@@ -11,7 +11,7 @@ public record DeduplicationConfig(Duration window, int maxEntries) {
                 These settings are cluster-wide. The cluster retains the outcome of each write, so that a retry is idempotent.""");
         return new DeduplicationConfig(
                 section.duration("requests.window", "10m", "10m..24h", """
-                        The minimum time for which an outcome is retained. Clients are guaranteed ten minutes."""),
+                        The minimum time for which an outcome is retained, unless its client acknowledges it earlier."""),
                 section.number("requests.max-remembered", 1_000_000, "1_000..100_000_000", """
                         The maximum size of the deduplication table, which has one entry for each client id and one for each retained
                         outcome. If the table is full, new writes are rejected.

@@ -41,7 +41,7 @@ public record RaftConfig(
                         `raft.election-timeout-max`. Shorter timeouts detect a failed leader sooner, but may mistake a pause for a failure.
                         The maximum must be at least 1.5 times the minimum."""),
                 section.duration("raft.election-timeout-max", "1000ms", "100ms..2m", """
-                        The longest time that a node without a leader waits before it starts an election."""),
+                        The upper bound of the election timeout. After failed elections, a node waits longer."""),
                 section.duration("raft.request-timeout", "2s", "100ms..1m", "The timeout of a request between nodes."),
                 section.number("raft.snapshot-entries", 100_000, "100..10_000_000", """
                         A snapshot is written after this many log entries. Lower snapshot thresholds mean faster starts but more disk

@@ -15,7 +15,11 @@ public record SelfPreservationConfig(int percent, int minExpiries, Duration maxD
                         During a mass expiry, a service enters self-preservation if it loses more than this percentage of its instances. 100
                         disables the feature."""),
                 section.number("storm.min-lapses", 5, "1..1_000_000", """
-                        The minimum number of expired leases that counts as a mass expiry of a zone."""),
-                section.duration("storm.max-hold", "10m", "1s..24h", "The maximum duration of self-preservation."));
+                        The minimum number of expired leases that counts as a mass expiry, in a zone or in the whole registry."""),
+                section.duration(
+                        "storm.max-hold",
+                        "10m",
+                        "1s..24h",
+                        "The duration after which self-preservation ends, unless an operator extends it."));
     }
 }

@@ -58,12 +58,14 @@ public record TlsConfig(
                 These settings apply to all ports but DNS. See [Security](../operations/security.md). All files are in PEM format.""");
         return new TlsConfig(
                 section.choice("tls.mode", NodeTlsMode.OFF, """
-                        `accept` and `prefer` also accept plaintext. They are the intermediate steps for enabling TLS without downtime."""),
+                        `accept` and `prefer` are the intermediate steps for enabling TLS without downtime, and accept both TLS and plaintext.
+                        With `accept`, the node itself still connects to other nodes in plaintext."""),
                 section.file(CERT, """
                         The file with the node's certificate, followed by its chain. The certificate's only URI subject alternative name
                         must be `spiffe://CLUSTER/node/NODE`."""),
                 section.file(KEY, "The private key of that certificate."),
-                section.file(CA, "The trusted root certificates."),
+                section.file(
+                        CA, "The trusted root certificates for clients, and for nodes unless `tls.nodes-ca` is set."),
                 section.file(NODES_CA, "The trusted root certificates for nodes, if they differ from `tls.ca`."),
                 section.duration("tls.reload-every", "10s", "100ms..1h", """
                         The interval at which the files are reloaded. Invalid files are not applied."""),

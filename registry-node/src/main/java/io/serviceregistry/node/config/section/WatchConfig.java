@@ -17,6 +17,7 @@ public record WatchConfig(int historyChanges, long historyBytes, int maxWatches)
                         `watch.history-changes` is reached."""),
                 section.number("watch.max-watches", 30_000, "1..1_000_000", """
                         The maximum number of concurrent watches on this node. At the limit, a new watch
-                        [evicts a watch](../operations/sizing.md#fair-share-of-watches) of the caller that has the most."""));
+                        [evicts a watch](../operations/sizing.md#fair-share-of-watches) of the caller that has the most, or is rejected
+                        if its own caller has about as many."""));
     }
 }

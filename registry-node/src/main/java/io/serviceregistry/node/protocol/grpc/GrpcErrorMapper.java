@@ -13,7 +13,7 @@ import io.serviceregistry.node.error.ApiException;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 
-/** Converts exceptions to gRPC statuses with an {@code ErrorInfo} detail, and a {@code RetryInfo} detail if a later retry may succeed. */
+/** Converts exceptions to gRPC statuses with an {@code ErrorInfo} detail, and a {@code RetryInfo} detail if the node requests a delay. */
 public final class GrpcErrorMapper {
     private static final Metadata.Key<byte[]> DETAILS =
             Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);

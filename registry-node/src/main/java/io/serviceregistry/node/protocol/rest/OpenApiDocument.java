@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  */
 final class OpenApiDocument {
     private static final String INFO =
-            "The methods of the gRPC API that are available over HTTP. Any node serves any request. "
+            "The methods of the gRPC API that are available over HTTP. Any node serves any request, except for changes of "
+                    + "membership, leadership and feature level, which only the leader serves. "
                     + "64-bit numbers are strings. Values of enumerations may be sent without the prefix of their type.";
 
     private final ObjectNode document = JsonNodeFactory.instance.objectNode();
