@@ -17,7 +17,8 @@ public final class RestoreArguments {
             names = "--lock-wait",
             paramLabel = "DURATION",
             description = "How long the new cluster grants no locks, so that earlier holders stop first. Use the same"
-                    + " value on all members. Default: the longest session TTL so far, and at least 3m.")
+                    + " value on all members. Default: the longest session TTL plus lock delay so far,"
+                    + " and at least 3m.")
     private @Nullable String lockWait;
 
     public List<String> forNode() {
