@@ -53,7 +53,8 @@ public sealed interface RegistrationState {
 
     /**
      * A newer registration of the instance has replaced this one. The client registers again within seconds after the newer one has
-     * deregistered or expired, as after a failed deployment. To prevent that, close the registration.
+     * deregistered or expired, as after a failed deployment. Without the permission to discover its service, it waits until an expired
+     * instance is removed. To prevent a new registration, close this one.
      *
      * @param leaseId the replaced lease, or 0 if the client never received a lease id
      */

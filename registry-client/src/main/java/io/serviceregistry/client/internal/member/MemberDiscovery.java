@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * the last poll or failure.
  *
  * <p>A client learns members only if it was given the address of one. Otherwise its addresses are those of load balancers or replicas, and
- * it stays with them.
+ * it learns none.
  *
  * <p>A response with a lower log index than an earlier one is ignored, because a removed or partitioned node keeps reporting an outdated
  * list. It is accepted only if no newer one arrives for several minutes, in case the cluster was rolled back.
