@@ -214,7 +214,7 @@ groups:
 
       - alert: RegistryServiceUnavailable
         # Covers what may be a restart. Drops the cause, so that the alert continues when the last instance is removed.
-        # Maintenance is no excuse if an instance is lost, because that one was meant to serve the calls.
+        # Ignores a service in maintenance, unless it has also lost an instance.
         expr: >-
           max by (job, service_namespace, service_name) (
             (registry_service_unavailable or registry_service_instances{health="healthy"} == 0 and ignoring (health) registry_service_in_use)
