@@ -76,7 +76,7 @@ final class FullHeapCluster implements AutoCloseable {
         Path checkout = Path.of("..").toAbsolutePath().normalize();
         NodeJvmCommand java = NodeJvmCommand.ofCheckout(checkout)
                 .withProductionFlags(checkout)
-                .plusFlags(List.of("-Xms512m", "-Xmx512m", "-XX:TieredStopAtLevel=1", "-Xlog:gc"));
+                .plusFlags(List.of("-Xms512m", "-Xmx512m", "-Xlog:gc"));
         nodes = new NodeProcesses("test", 3, directory, java, NodeEnvironment.LOOPBACK) {};
         nodes.withSettings(id -> SETTINGS.formatted(snapshotInterval)
                 + "consul: {enabled: %s, port: %d}\n".formatted(consul, consulPort(id)));
