@@ -113,6 +113,10 @@ export function isResuming() {
 
 function onMessage({data: {wanted, offered, next}}) {
   const own = credentials();
+  if (next === null) {
+    // The sender has removed it too, but a message can arrive before a change of localStorage. This tab would then sign in again.
+    localStorage.removeItem(RESUME_KEY);
+  }
   if (wanted) {
     if (own !== null && !isExpired(own) && state.authError === null) {
       tabs.postMessage({offered: true, next: own});

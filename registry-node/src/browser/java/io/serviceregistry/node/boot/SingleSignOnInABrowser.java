@@ -88,6 +88,18 @@ class SingleSignOnInABrowser {
         IdentityProvider.goTo(later);
     }
 
+    /** Chromium often delivers another tab's message before the change of localStorage that preceded it. Here the change never arrives. */
+    @Test
+    void aTabThatHearsOfASignOutDoesNotResumeTheSessionAtTheProvider() {
+        Page page = signIn("ana");
+        assertThat(row(page, "p1")).isVisible();
+
+        page.evaluate("new BroadcastChannel('credentials').postMessage({next: null})");
+
+        assertThat(page.locator("h1")).hasText("Sign in");
+        assertThat(page.evaluate("sessionStorage.length + localStorage.length")).isEqualTo(0);
+    }
+
     @Test
     void aReadOnlyUserSeesHistoryAndConsumersButNoEnabledControl() {
         Page page = signIn("rené");
