@@ -24,6 +24,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,17 +39,27 @@ class DialogsInABrowser {
     private static IdentityProvider provider;
     private static Chromium chromium;
 
-    /** Signed in at the identity provider. The tests share it, because a new browser profile costs more than a test. */
+    /** Signed in at the identity provider. The tests share it until one switches the user, because a new profile costs more than a test. */
     private static Page page;
+
+    private static boolean needsNewPage = true;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         PlaywrightAssertions.setDefaultAssertionTimeout(Duration.ofSeconds(60).toMillis());
         provider = new IdentityProvider(directory);
         chromium = new Chromium();
-        page = chromium.open(provider.urlOf("cluster"));
-        IdentityProvider.signIn(page, "ada");
-        assertThat(page.locator("h1")).hasText("Cluster");
+    }
+
+    @BeforeEach
+    void signIn() {
+        if (needsNewPage) {
+            chromium.closePages();
+            page = chromium.open(provider.urlOf("cluster"));
+            IdentityProvider.signIn(page, "ada");
+            assertThat(page.locator("h1")).hasText("Cluster");
+            needsNewPage = false;
+        }
     }
 
     @AfterAll
@@ -182,14 +193,10 @@ class DialogsInABrowser {
         assertThat(page.locator("#dialog-title")).hasText(title);
         dialog.assertHasDraft(page);
 
-        try {
-            switchUserInAnotherTab();
-            assertThat(page.locator("dialog *")).hasCount(0);
-            assertThat((String) page.evaluate("JSON.stringify([location, sessionStorage, localStorage])"))
-                    .doesNotContain(DialogTable.DRAFT);
-        } finally {
-            returnToAda();
-        }
+        switchUserInAnotherTab();
+        assertThat(page.locator("dialog *")).hasCount(0);
+        assertThat((String) page.evaluate("JSON.stringify([location, sessionStorage, localStorage])"))
+                .doesNotContain(DialogTable.DRAFT);
     }
 
     @Test
@@ -203,12 +210,8 @@ class DialogsInABrowser {
         assertThat((String) page.evaluate("JSON.stringify([location, sessionStorage, localStorage])"))
                 .doesNotContain(token);
 
-        try {
-            switchUserInAnotherTab();
-            assertThat(page.locator(".new-token")).hasCount(0);
-        } finally {
-            returnToAda();
-        }
+        switchUserInAnotherTab();
+        assertThat(page.locator(".new-token")).hasCount(0);
     }
 
     private static Dialog dialog(String form) {
@@ -249,6 +252,7 @@ class DialogsInABrowser {
 
     /** Signs out and in as another operator, who may see everything. The provider's session stays. */
     private static void switchUserInAnotherTab() {
+        needsNewPage = true;
         try (Page other = page.context().newPage()) {
             other.route("**/.well-known/*", Route::abort);
             other.navigate(provider.urlOf("nowhere"));
@@ -260,12 +264,5 @@ class DialogsInABrowser {
             assertThat(page.locator(".caller")).containsText("operator:other");
             assertThat(page.locator("main section").first()).isVisible();
         }
-    }
-
-    private static void returnToAda() {
-        page.evaluate("location.hash = '/nowhere'");
-        page.getByRole(AriaRole.BUTTON, named("Sign out")).click();
-        page.getByText("single sign-on").click();
-        assertThat(page.locator(".caller")).containsText("ada");
     }
 }
