@@ -6,7 +6,7 @@ import {authorizationUrl, completeAuthorization, logoutUrl, refreshTokens} from 
 import {refresh} from './polling.js';
 import {OIDC} from './settings.js';
 import {changed, closeWork, resetCaller, state} from './state.js';
-import {RESUME_KEY, announceSignOut, credentials, hasMissedSignOut, storeCredentials, storeMissedMembers, tabs, userId} from './token.js';
+import {RESUME_KEY, announceSignOut, credentials, hasMissedSignOut, predatesSignOut, storeCredentials, storeMissedMembers, tabs, userId} from './token.js';
 import {watchRoute} from './watch.js';
 
 /** Also the time that other tabs have to respond before a new tab goes to the provider. */
@@ -36,7 +36,7 @@ export async function startSignIn() {
   tabs.onmessage = onMessage;
   window.addEventListener('pageshow', event => event.persisted && onRestored());
   if (credentials() === null) {
-    tabs.postMessage({wanted: true});
+    tabs.postMessage({wanted: Date.now()});
   }
   if (OIDC !== null) {
     keepSignedIn();
@@ -111,6 +111,7 @@ export function isResuming() {
   return isLeaving || (OIDC !== null && credentials() === null && localStorage.getItem(RESUME_KEY) !== null);
 }
 
+/** `wanted` is the time at which another tab asked for credentials. */
 function onMessage({data: {wanted, offered, next}}) {
   const own = credentials();
   if (next === null) {
@@ -118,7 +119,8 @@ function onMessage({data: {wanted, offered, next}}) {
     localStorage.removeItem(RESUME_KEY);
   }
   if (wanted) {
-    if (own !== null && !isExpired(own) && state.authError === null) {
+    // A tab that the browser had frozen receives old requests before it learns of the sign-out that followed them.
+    if (own !== null && !isExpired(own) && state.authError === null && !predatesSignOut(wanted)) {
       tabs.postMessage({offered: true, next: own});
     }
   } else if (own?.idToken && own.idToken === next?.idToken && !offered) {

@@ -47,7 +47,11 @@ export function announceSignOut() {
 
 /** Returns true if the stored credentials predate a sign-out. */
 export function hasMissedSignOut() {
-  return credentials()?.storedAt <= Number(localStorage.getItem(SIGNED_OUT_KEY));
+  return predatesSignOut(credentials()?.storedAt);
+}
+
+export function predatesSignOut(millis) {
+  return millis <= Number(localStorage.getItem(SIGNED_OUT_KEY));
 }
 
 /** Keeps the members that a sign-out did not reach until the next sign-in, also across a visit to the identity provider. */

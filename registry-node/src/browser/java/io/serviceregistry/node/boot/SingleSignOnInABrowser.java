@@ -100,6 +100,30 @@ class SingleSignOnInABrowser {
         assertThat(page.evaluate("sessionStorage.length + localStorage.length")).isEqualTo(0);
     }
 
+    /** A browser queues the messages of a tab that it has frozen. Playwright keeps all pages active, so the test queues them itself. */
+    @Test
+    void aTabThatWasFrozenDuringASignOutDoesNotShareItsToken() {
+        Page frozen = signIn("ana");
+        assertThat(row(frozen, "p1")).isVisible();
+        frozen.evaluate("""
+                import('/ui/token.js').then(({tabs}) => {
+                  const [handle, queue] = [tabs.onmessage, []];
+                  tabs.onmessage = message => queue.push(message);
+                  window.resume = () => queue.forEach(handle);
+                })""");
+
+        Page active = frozen.context().newPage();
+        active.navigate(link);
+        assertThat(row(active, "p1")).isVisible();
+        active.getByText("Sign out").click();
+        active.getByText("Log out").click();
+        assertThat(active.locator("h1")).hasText("Sign in");
+        frozen.evaluate("resume()");
+
+        assertThat(frozen.locator("h1")).hasText("Sign in");
+        assertThat(active.evaluate("sessionStorage.credentials")).isNull();
+    }
+
     @Test
     void aReadOnlyUserSeesHistoryAndConsumersButNoEnabledControl() {
         Page page = signIn("rené");
