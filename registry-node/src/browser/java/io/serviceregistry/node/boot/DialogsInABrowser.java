@@ -186,6 +186,7 @@ class DialogsInABrowser {
     @ParameterizedTest
     @FieldSource(EVERY_DIALOG)
     void aDraftSurvivesASilentRenewalButNeverReachesTheNextUser(Dialog dialog) throws Exception {
+        needsNewPage = true;
         dialog.open(page, provider.root(), "user");
         String title = page.locator("#dialog-title").textContent();
 
@@ -201,6 +202,7 @@ class DialogsInABrowser {
 
     @Test
     void aNewTokenSurvivesASilentRenewalButNeverReachesTheNextUser() throws Exception {
+        needsNewPage = true;
         dialog("createToken").open(page, provider.root(), "panel");
         submit(page);
         String token = page.getByLabel("New token").inputValue();
@@ -252,10 +254,10 @@ class DialogsInABrowser {
 
     /** Signs out and in as another operator, who may see everything. The provider's session stays. */
     private static void switchUserInAnotherTab() {
-        needsNewPage = true;
         try (Page other = page.context().newPage()) {
             other.route("**/.well-known/*", Route::abort);
             other.navigate(provider.urlOf("nowhere"));
+            assertThat(other.locator(".caller")).containsText("ada");
             other.getByRole(AriaRole.BUTTON, named("Sign out")).click();
             assertThat(page.locator("h1")).hasText("Sign in");
             other.getByText("Use a token instead").click();
