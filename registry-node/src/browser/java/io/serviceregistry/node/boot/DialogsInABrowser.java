@@ -39,9 +39,10 @@ class DialogsInABrowser {
     private static IdentityProvider provider;
     private static Chromium chromium;
 
-    /** Signed in at the identity provider. The tests share it until one switches the user, because a new profile costs more than a test. */
+    /** Signed in at the identity provider. The tests share it, because a new browser profile costs more than a test. */
     private static Page page;
 
+    /** Stays true if a test fails while the page is signed out or has another user. */
     private static boolean needsNewPage = true;
 
     @BeforeAll
@@ -198,6 +199,7 @@ class DialogsInABrowser {
         assertThat(page.locator("dialog *")).hasCount(0);
         assertThat((String) page.evaluate("JSON.stringify([location, sessionStorage, localStorage])"))
                 .doesNotContain(DialogTable.DRAFT);
+        returnToAda();
     }
 
     @Test
@@ -214,6 +216,7 @@ class DialogsInABrowser {
 
         switchUserInAnotherTab();
         assertThat(page.locator(".new-token")).hasCount(0);
+        returnToAda();
     }
 
     private static Dialog dialog(String form) {
@@ -266,5 +269,13 @@ class DialogsInABrowser {
             assertThat(page.locator(".caller")).containsText("operator:other");
             assertThat(page.locator("main section").first()).isVisible();
         }
+    }
+
+    private static void returnToAda() {
+        page.evaluate("location.hash = '/nowhere'");
+        page.getByRole(AriaRole.BUTTON, named("Sign out")).click();
+        page.getByText("single sign-on").click();
+        assertThat(page.locator(".caller")).containsText("ada");
+        needsNewPage = false;
     }
 }
